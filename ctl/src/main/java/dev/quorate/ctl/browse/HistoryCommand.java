@@ -16,7 +16,6 @@ import dev.quorate.api.model.WatchResponse;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.Watcher;
 import dev.quorate.ctl.io.Console;
-import dev.quorate.ctl.io.Deadline;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Output;
 import dev.quorate.ctl.line.Arguments;
@@ -34,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code history}: prints the revisions of a key, or a line for each revision that has changed a prefix. */
 final class HistoryCommand {
-    /** Silence after which progress is requested again. etcd drops the request while a watcher catches up. */
-    private static final long PROGRESS_NANOS = 250_000_000;
-
     private static final int KEYS_SHOWN = 3;
 
     private final Session session;
@@ -156,14 +152,9 @@ final class HistoryCommand {
     }
 
     private @Nullable WatchResponse nextOrProgress(Watcher watcher) {
-        for (Deadline deadline = session.commandDeadline(); !deadline.hasPassed(); watcher.requestProgress()) {
-            try {
-                return watcher.next(PROGRESS_NANOS);
-            } catch (EtcdException e) {
-                if (!e.is(EtcdError.CONTEXT_DEADLINE_EXCEEDED)) {
-                    throw e;
-                }
-            }
+        WatchResponse response = watcher.nextOrProgress(session.commandDeadline());
+        if (response != null) {
+            return response;
         }
         String doubt = "the server has not confirmed the end of the history within --command-timeout";
         if (prefix) {

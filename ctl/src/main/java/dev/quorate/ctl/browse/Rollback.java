@@ -17,6 +17,7 @@ import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
+import dev.quorate.ctl.browse.Journal.Direction;
 import dev.quorate.ctl.browse.Plan.Change;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
@@ -24,6 +25,7 @@ import dev.quorate.ctl.client.PagedRange;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Progress;
+import dev.quorate.ctl.session.Session;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One run of {@code rollback}: selects changes by reading the cluster at one revision, and then writes them.
  *
- * <p>Each write requires that its key has not changed since that revision. No progress is recorded: the state of a key
- * shows whether it was written, also after a transaction with an unknown outcome.
+ * <p>Each write requires that its key has not changed since that revision. Only the plan's {@link Journal} says which
+ * writes are the rollback's own, because another client can leave a key with the same value and version.
  */
 final class Rollback {
     private static final int COMPARES_MAX = 128;
@@ -46,12 +48,17 @@ final class Rollback {
     private static final String LEASE_EXPIRED = "its lease has expired";
     private static final List<String> VERBS = List.of("restore", "change", "delete");
 
+    /** @param withDoubtful whether to write keys in doubt that are in the expected state */
+    record Mode(boolean dryRun, boolean undo, boolean withDoubtful) {}
+
+    private final Session session;
     private final Console console;
     private final Client client;
     private final PagedRange current;
     private final SpaceCheck space;
     private final boolean dryRun;
     private final boolean undo;
+    private final boolean withDoubtful;
     /** Positions in the plan of the changes to write. */
     private final BitSet selected = new BitSet();
     /** Positions of the selected changes whose key has expired since the plan was saved. */
@@ -63,21 +70,34 @@ final class Rollback {
     private final Map<Long, Boolean> liveLeases = new HashMap<>();
     private @Nullable Change largest;
     private @Nullable Change largestUndo;
-    private int position;
+    private int planned;
+    private int batchStart;
     private long batchBytes;
     private int batchCompares;
     private long leased;
     private long conflicts;
-    /** Changes of a transaction with an unknown outcome. */
-    private long inDoubt;
+    /** Whether an old value stays missing because of its lease. */
+    private boolean withheld;
+    /** Whether a key has its old value through a later write. */
+    private boolean alreadyBack;
+    /** Changes that were skipped because an earlier transaction has an unknown outcome. */
+    private long doubtful;
+    /** Selected keys that are missing, and whose history is not available. */
+    private long unverified;
+    /** Keys that an undo finds unchanged, although the rollback has sent a transaction for them. */
+    private long unsettled;
+    /** Changes of this run's transaction with an unknown outcome. */
+    private long inFlight;
 
-    Rollback(Console console, Client client, PagedRange current, SpaceCheck space, boolean dryRun, boolean undo) {
-        this.space = space;
+    Rollback(Session session, Console console, Client client, PagedRange current, Mode mode) {
+        this.session = session;
+        this.space = new SpaceCheck(session, client, console);
         this.console = console;
         this.client = client;
         this.current = current;
-        this.dryRun = dryRun;
-        this.undo = undo;
+        this.dryRun = mode.dryRun();
+        this.undo = mode.undo();
+        this.withDoubtful = mode.withDoubtful();
     }
 
     /** Selects the differences between a source and the cluster, and passes them to a new plan. */
@@ -88,53 +108,104 @@ final class Rollback {
             boolean first = now.head == null
                     || (source.head != null && source.head.key().compareTo(now.head.key()) < 0);
             Bytes key = Objects.requireNonNull(first ? source.head : now.head).key();
-            Change change = new Change(now.take(key), source.take(key));
+            Change change = new Change(planned, now.take(key), source.take(key));
             if (looksSame(change.before(), change.after()) || (onlyDeleted && exists(change.before()))) {
-                continue;
-            }
-            if (!exists(change.after()) && change.before().lease() != 0) {
-                skipLeased(key, "it has a lease, and expires with it");
+                alreadyBack |= looksSame(change.before(), change.after())
+                        && change.before().modRevision() != change.after().modRevision();
+            } else if (!exists(change.after()) && change.before().lease() != 0) {
+                leased++;
+                print("skip", key, ": it has a lease, and expires with it");
             } else if (hasExpired(change.after())) {
                 skipLeased(key, LEASE_EXPIRED);
             } else if (change.after().lease() != 0 && !withLeases) {
                 skipLeased(key, "it had a lease that is still alive; --with-leases restores it");
             } else {
                 plan.accept(change);
-                select(position++, change);
+                select(change);
+                planned++;
             }
         }
         progress.end();
     }
 
-    /** Selects the changes of an existing plan that are still to be made, or to be undone. */
-    void compare(Plan plan) throws IOException {
+    /**
+     * Selects the changes of an existing plan that are still to be made, or to be undone.
+     *
+     * @param revision see {@link Plan#revision}
+     */
+    void compare(Plan plan, long revision) throws IOException {
         KeySource now = KeySource.of(current);
+        Deletions deletions = deletions(plan.header.range(), revision, current.revision());
         Progress progress = new Progress(console, "compare");
-        plan.passTo(planned -> {
-            Change change = directed(planned);
+        Direction rollback = plan.journal.rollback;
+        plan.passTo(change -> {
             KeyValue found = now.take(change.before().key());
-            boolean pending = undo ? isResultOf(planned, found) : found.equals(change.before());
-            if (!exists(found) && exists(change.after()) && hasExpired(change.before())) {
-                expired.set(position);
-                change = new Change(found, change.after());
-                pending = true;
-            }
-            if (pending || !looksSame(found, change.after())) {
-                if (hasExpired(change.after())) {
-                    skipLeased(found.key(), LEASE_EXPIRED);
-                } else if (pending) {
-                    select(position, change);
-                } else {
-                    conflict(change);
+            long written = rollback.revision(change);
+            boolean open = undo ? written > 0 || rollback.isInDoubt(change) : written == 0;
+            if (open && direction(plan).revision(change) == 0) {
+                if (!looksSame(found, directed(change).after())) {
+                    decide(plan, change, found, Math.max(revision, written), deletions);
+                } else if (undo && written == 0 && !plan.isFromFormat1()) {
+                    unsettled++;
                 }
             }
-            progress.update(++position, 0);
+            progress.update(++planned, 0);
         });
         progress.end();
     }
 
-    private Change directed(Change planned) {
-        return undo ? planned.reversed() : planned;
+    /**
+     * Selects or skips a change whose key differs from its goal.
+     *
+     * @param since revision after which any write of the key is another client's, unless the change is in doubt
+     */
+    private void decide(Plan plan, Change original, KeyValue found, long since, Deletions deletions) {
+        Change change = directed(original);
+        KeyValue expected = change.before();
+        boolean unowned = undo && plan.journal.rollback.isInDoubt(change);
+        boolean unchanged;
+        if (!exists(found)) {
+            long put = deletions.lastPut(found.key());
+            if (put < 0) { // a deletion proves a later put only if the key is known to have been missing
+                put = unowned || exists(expected) || plan.isFromFormat1() ? 0 : -put;
+            }
+            // The revision of format 1 can precede the mistake, which has deleted the value that is to be restored.
+            boolean mistake = plan.isFromFormat1() && put == original.after().modRevision() && !undo;
+            unchanged = (!exists(expected) || hasExpired(expected)) && (put <= since || mistake);
+        } else if (unowned) {
+            unchanged = isResultOf(original, found);
+        } else {
+            unchanged = undo ? found.modRevision() == since && looksSame(found, expected) : found.equals(expected);
+        }
+        boolean blind = !exists(found) && !deletions.covers(since);
+        boolean inDoubt = unowned || (blind && direction(plan).isInDoubt(change));
+        if (direction(plan).isFinished(false) && !(inDoubt && unchanged)) {
+            return; // a finished plan is opened again only for its keys in doubt
+        }
+        if (hasExpired(change.after())) {
+            skipLeased(found.key(), LEASE_EXPIRED);
+        } else if (!unchanged) {
+            conflict(change, "");
+        } else if (inDoubt && !withDoubtful) {
+            doubtful++;
+            print("skip", found.key(), ": the plan does not record who wrote it last");
+        } else {
+            expired.set(change.position(), !exists(found) && exists(expected));
+            unverified += blind ? 1 : 0;
+            select(new Change(change.position(), found, change.after()));
+        }
+    }
+
+    Deletions deletions(KeyRange range, long firstExclusive, long last) {
+        return new Deletions(session, client, range, firstExclusive, last);
+    }
+
+    Direction direction(Plan plan) {
+        return undo ? plan.journal.undo : plan.journal.rollback;
+    }
+
+    private Change directed(Change change) {
+        return undo ? change.reversed() : change;
     }
 
     private static boolean exists(KeyValue state) {
@@ -155,14 +226,14 @@ final class Rollback {
         return exists(one) == exists(other) && one.value().equals(other.value()) && one.lease() == other.lease();
     }
 
-    /** Returns whether a key is as the change has left it. The version reveals a later put of the same value. */
+    /** Returns whether a key is as the change would leave it, which does not prove that the change was written. */
     private static boolean isResultOf(Change change, KeyValue found) {
         return looksSame(found, change.after())
                 && (!exists(found) || found.version() == change.before().version() + 1);
     }
 
-    private void select(int at, Change change) {
-        selected.set(at);
+    private void select(Change change) {
+        selected.set(change.position());
         if (startsBatch(change)) {
             space.endTransaction();
         }
@@ -182,7 +253,10 @@ final class Rollback {
     private boolean startsBatch(Change change) {
         long bytes = size(change.before()) + size(change.after());
         int compares = guard(change).size();
-        boolean full = batchBytes + bytes > BYTES_MAX || batchCompares + compares > COMPARES_MAX;
+        boolean full = batchBytes + bytes > BYTES_MAX
+                || batchCompares + compares > COMPARES_MAX
+                || change.position() - batchStart >= Journal.SPAN;
+        batchStart = full || batchCompares == 0 ? change.position() : batchStart;
         batchBytes = bytes + (full ? 0 : batchBytes);
         batchCompares = compares + (full ? 0 : batchCompares);
         return full;
@@ -212,13 +286,14 @@ final class Rollback {
         return VERBS.get(verb);
     }
 
-    private void conflict(Change change) {
+    private void conflict(Change change, String alternative) {
         conflicts++;
-        print("skip", change.after().key(), ": another client has changed it");
+        print("skip", change.after().key(), ": another client has changed it" + alternative);
     }
 
     private void skipLeased(Bytes key, String reason) {
         leased++;
+        withheld = true;
         print("skip", key, ": " + reason);
     }
 
@@ -259,12 +334,17 @@ final class Rollback {
         return isEmpty() && leased + conflicts == 0;
     }
 
-    boolean hasSkippedLeases() {
-        return leased > 0;
+    /** Returns whether leases have prevented the whole rollback. */
+    boolean isInVain() {
+        return withheld && !alreadyBack && Arrays.stream(counts).sum() == 0;
     }
 
-    boolean hasWritten() {
-        return Arrays.stream(counts).sum() > 0;
+    long conflicts() {
+        return conflicts;
+    }
+
+    long doubtful() {
+        return doubtful;
     }
 
     boolean isEmpty() {
@@ -274,85 +354,106 @@ final class Rollback {
     /** Writes the selected changes. */
     void apply(Plan plan) throws IOException {
         Progress progress = new Progress(console, "rollback");
-        int total = position;
-        position = 0;
+        Direction journal = direction(plan);
+        batchStart = 0;
         batchBytes = 0;
         batchCompares = 0;
-        plan.passTo(planned -> {
-            if (selected.get(position++)) {
-                Change change = directed(planned);
-                if (expired.get(position - 1)) {
-                    change = new Change(KeySource.missing(change.after().key()), change.after());
+        plan.passTo(original -> {
+            int position = original.position();
+            if (selected.get(position)) {
+                Change change = directed(original);
+                if (expired.get(position)) {
+                    change = new Change(
+                            position, KeySource.missing(change.after().key()), change.after());
                 }
                 if (startsBatch(change)) {
-                    write(batch);
+                    write(batch, journal);
                     batch.clear();
-                    progress.update(position, total);
+                    progress.update(position, planned);
                 }
                 batch.add(change);
             }
         });
-        write(batch);
+        write(batch, journal);
         progress.end();
     }
 
     /** Writes in one transaction. Repeats it without the keys that have changed, or in halves if it exceeds a limit. */
-    private void write(List<Change> changes) {
+    private void write(List<Change> changes, Direction journal) throws IOException {
         if (changes.isEmpty()) {
             return;
         }
+        journal.recordSent(changes);
         TxnResponse response;
         try {
             response = client.txn(request(changes));
         } catch (EtcdException e) {
+            if (e.isOutcomeUnknown() && (e.is(EtcdError.NO_SPACE) || !ImportCommand.isRejection(e))) {
+                inspect(changes, journal, e);
+                throw e;
+            }
+            journal.recordRejected(changes);
             boolean leaseEnded = e.is(EtcdError.LEASE_NOT_FOUND);
             if (leaseEnded && changes.size() == 1) {
                 skipLeased(changes.get(0).after().key(), LEASE_EXPIRED);
             } else if (changes.size() > 1 && (leaseEnded || ImportCommand.isLimit(e)) && !e.is(EtcdError.NO_SPACE)) {
-                write(changes.subList(0, changes.size() / 2));
-                write(changes.subList(changes.size() / 2, changes.size()));
+                write(changes.subList(0, changes.size() / 2), journal);
+                write(changes.subList(changes.size() / 2, changes.size()), journal);
             } else {
-                countIfWritten(changes, e);
                 throw e;
             }
             return;
         }
         if (response.succeeded()) {
             changes.forEach(this::count);
-        } else if (changes.size() == 1) {
-            conflict(changes.get(0));
-        } else {
-            List<Change> rest = new ArrayList<>();
-            for (int i = 0; i < changes.size(); i++) {
-                KeyValues found = ((RangeResponse) response.responses().get(i)).kvs();
-                boolean unchanged = exists(changes.get(i).before())
-                        ? !found.isEmpty() && found.get(0).modRevision() <= current.revision()
-                        : found.isEmpty();
-                if (unchanged) {
-                    rest.add(changes.get(i));
-                } else {
-                    conflict(changes.get(i));
-                }
-            }
-            write(rest);
+            journal.recordWritten(changes, response.header().revision());
+            return;
         }
+        journal.recordRejected(changes);
+        List<Change> rest = new ArrayList<>();
+        for (int i = 0; i < changes.size(); i++) {
+            Change change = changes.get(i);
+            if (changes.size() > 1
+                    && isUnchanged(change, (RangeResponse) response.responses().get(i))) {
+                rest.add(change);
+            } else {
+                conflict(change, journal.isInDoubt(change) ? ", or a delayed transaction of this plan" : "");
+            }
+        }
+        write(rest, journal);
+    }
+
+    /** Returns whether a key still meets the guard of its change. */
+    private boolean isUnchanged(Change change, RangeResponse read) {
+        KeyValues found = read.kvs();
+        return exists(change.before())
+                ? !found.isEmpty() && found.get(0).modRevision() <= current.revision()
+                : found.isEmpty();
     }
 
     /**
-     * Counts the changes of a failed transaction if it was applied, as the one that exceeds the quota can be. A
-     * transaction is atomic, so one key shows that.
+     * Reads one key of a transaction with an unknown outcome. The changes count if that key has its new state, but they
+     * stay in doubt. Only a transaction that is over, as after {@code NO_SPACE}, can be shown to have had no effect.
      */
-    private void countIfWritten(List<Change> changes, EtcdException failure) {
+    private void inspect(List<Change> changes, Direction journal, EtcdException failure) throws IOException {
         Change first = changes.get(0);
-        inDoubt = changes.size();
+        Bytes key = first.after().key();
+        inFlight = changes.size();
         try {
-            KeyValues found = client.range(RangeRequest.of(first.after().key())).kvs();
+            RangeResponse read = client.range(RangeRequest.of(key));
+            Deletions deletions = deletions(
+                    KeyRange.single(key), current.revision(), read.header().revision());
             if (isResultOf(
-                    first, found.isEmpty() ? KeySource.missing(first.after().key()) : found.get(0))) {
+                    first,
+                    read.kvs().isEmpty() ? KeySource.missing(key) : read.kvs().get(0))) {
                 changes.forEach(this::count);
-                inDoubt = 0;
-            } else if (ImportCommand.isRejection(failure)) {
-                inDoubt = 0;
+                inFlight = 0;
+            } else if (failure.is(EtcdError.NO_SPACE)
+                    && isUnchanged(first, read)
+                    && deletions.covers(current.revision())
+                    && deletions.isEmpty()) {
+                journal.recordRejected(changes);
+                inFlight = 0;
             }
         } catch (EtcdException e) {
             failure.addSuppressed(e);
@@ -392,14 +493,27 @@ final class Rollback {
         return Compare.number(change.after().key(), CompareTarget.MOD, result, revision);
     }
 
-    /** Prints the counts, and returns the number of keys that other clients have changed. */
-    long report() {
+    /** Prints the counts, and warns of what the run could not rule out. */
+    void report() {
         console.out()
                 .println((dryRun ? "would restore " : "restored ") + counts[0] + " keys, "
                         + (dryRun ? "change " : "changed ") + counts[1] + (dryRun ? ", delete " : ", deleted ")
                         + counts[2] + "; skipped " + leased + " with a lease, " + conflicts
                         + " changed by other clients"
-                        + (inDoubt == 0 ? "" : "; " + inDoubt + " more keys may have been written"));
-        return conflicts;
+                        + (doubtful == 0 ? "" : ", " + doubtful + " in doubt")
+                        + (inFlight == 0 ? "" : "; " + inFlight + " more keys may have been written"))
+                .flush();
+        if (unverified > 0) {
+            console.err()
+                    .println("warning: the history since the plan was saved is compacted or unreadable, so it does not"
+                            + " show whether another client has created and deleted any of " + unverified
+                            + " missing keys");
+        }
+        if (unsettled > 0) {
+            console.err()
+                    .println(
+                            "warning: " + unsettled + " keys need no undo now, but a transaction of the rollback got no"
+                                    + " response and can still be applied to them");
+        }
     }
 }

@@ -21,10 +21,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** {@code rollback}: returns keys to an earlier state, by ordinary writes. */
 final class RollbackCommand {
-    private RollbackCommand() {}
+    private static final String DOUBTFUL = "include-doubtful";
+
+    private final Arguments arguments;
+    private final Console console;
+    private final Rollback.Mode mode;
+
+    private RollbackCommand(Arguments arguments, Console console) {
+        this.arguments = arguments;
+        this.console = console;
+        this.mode = new Rollback.Mode(!arguments.bool("yes"), arguments.isSet("undo"), arguments.bool(DOUBTFUL));
+    }
 
     static Command create() {
         return new Command("rollback <key>", "Returns keys to their state at a revision or in a snapshot")
@@ -34,7 +45,7 @@ final class RollbackCommand {
 
                     It skips keys that had a lease, and keys that another client changes while it runs. Before its first
                     write, it saves the old and the new values to a plan file, for --resume and --undo, and checks that
-                    they fit the quotas.\
+                    they fit the quotas. The plan records each write, and an undo reverts only those.\
                     """)
                 .flags(
                         KeySource.REVISION,
@@ -46,77 +57,170 @@ final class RollbackCommand {
                         Flag.bool("yes", "write the changes"),
                         Flag.string("plan", "", "name of the new plan file (default rollback-TIME.plan)"),
                         Flag.string("resume", "", "plan file whose remaining changes to make"),
-                        Flag.string("undo", "", "plan file whose changes to revert"))
-                .runs(RollbackCommand::run);
+                        Flag.string("undo", "", "plan file whose changes to revert"),
+                        Flag.bool(DOUBTFUL, "with --resume or --undo, also write keys whose last writer is unknown"))
+                .runs((arguments, console) -> new RollbackCommand(arguments, console).run());
     }
 
-    private static void run(Arguments arguments, Console console) throws IOException {
-        boolean yes = arguments.bool("yes");
-        boolean undo = arguments.isSet("undo");
-        boolean planned = undo || arguments.isSet("resume");
+    private void run() throws IOException {
+        boolean planned = mode.undo() || arguments.isSet("resume");
         long modes = Stream.of("resume", "undo", "rev", "snapshot", "prefix", "only-deleted", "with-leases", "plan")
                 .filter(arguments::isSet)
                 .count();
         if (planned && (modes > 1 || arguments.count() > 0)) {
             throw ExitException.badArguments("`--resume` and `--undo` take only a plan file, and `--yes`");
+        } else if (!planned && mode.withDoubtful()) {
+            throw ExitException.badArguments("`--" + DOUBTFUL + "` needs `--resume` or `--undo`");
         }
-        Plan old = planned ? Plan.read(Path.of(arguments.text(undo ? "undo" : "resume"))) : null;
-        KeyRange range = old == null ? range(arguments) : old.range();
+        KeyRange range = planned ? null : range();
+        Path file = planned ? Path.of(arguments.text(mode.undo() ? "undo" : "resume")) : newFile();
+        if (range != null && !(arguments.isSet("plan") && Files.exists(file))) {
+            start(file, range);
+            return;
+        }
+        try (Plan plan = open(file, range)) {
+            proceed(plan);
+        }
+    }
+
+    /** @param range keys of a command that may only repeat the one that has saved the plan; otherwise null */
+    private Plan open(Path file, @Nullable KeyRange range) throws IOException {
+        if (range == null) {
+            return Plan.open(file, !mode.dryRun());
+        }
+        Bytes request = request();
+        String cause = "it is not the plan of this command";
+        try {
+            Plan plan = Plan.open(file, !mode.dryRun());
+            if (plan.header.range().equals(range) && plan.header.request().equals(request)) {
+                return plan;
+            }
+            plan.close();
+        } catch (IOException e) {
+            cause = FailureText.of(e);
+        }
+        throw cannotSave(file + " already exists (" + cause + ")");
+    }
+
+    /** Returns what identifies the command, apart from its keys. A snapshot that is saved again is another source. */
+    private Bytes request() throws IOException {
+        String source = "";
+        if (arguments.isSet("snapshot")) {
+            Path snapshot = Path.of(arguments.text("snapshot"));
+            source = " snapshot=" + snapshot.toRealPath() + " " + Files.size(snapshot) + " "
+                    + Files.getLastModifiedTime(snapshot).toMillis();
+        }
+        return Bytes.utf8("rev=" + arguments.number("rev") + " only-deleted=" + arguments.bool("only-deleted")
+                + " with-leases=" + arguments.bool("with-leases") + source);
+    }
+
+    private void start(Path file, KeyRange range) throws IOException {
         Session session = Session.of(arguments, console);
         Client client = session.timedCalls();
-        SpaceCheck space = new SpaceCheck(session, client, console);
         // Verifying a snapshot takes time, in which the current revision could be compacted.
-        KeySource source = old == null ? KeySource.open(arguments, console, () -> client, range) : null;
+        KeySource source = KeySource.open(arguments, console, () -> client, range);
         PagedRange current = new PagedRange(client, range, false);
-        Plan plan = old == null ? new Plan(newFile(arguments, console), current.clusterId(), range) : old;
-        if (plan.clusterId() != current.clusterId()) {
-            throw new ExitException(
-                    ExitException.FAILED,
-                    "the plan is for cluster " + Long.toHexString(plan.clusterId()) + ", but the endpoints belong to "
-                            + Long.toHexString(current.clusterId()));
+        boolean noOldKey = source.head == null;
+        if (noOldKey && arguments.isSet("snapshot") && arguments.bool("prefix")) {
+            throw failure(source.whyEmpty());
         }
-        if (undo && !plan.isStarted()) {
-            throw new ExitException(
-                    ExitException.FAILED,
-                    "the plan " + plan.file() + " was never applied, so there is nothing to undo");
-        } else if (source != null && source.head == null && arguments.isSet("snapshot") && arguments.bool("prefix")) {
-            throw new ExitException(ExitException.FAILED, source.whyEmpty());
-        }
-        Rollback rollback = new Rollback(console, client, current, space, !yes, undo);
-        boolean noOldKey = source != null && source.head == null;
-        boolean saved = source == null || yes || arguments.isSet("plan");
-        Plan.Changes changes = source == null
-                ? sink -> rollback.compare(plan)
-                : sink -> rollback.compare(source, arguments.bool("only-deleted"), arguments.bool("with-leases"), sink);
-        if (source != null && saved) {
-            save(plan, rollback, changes, console);
+        Rollback rollback = new Rollback(session, console, client, current, mode);
+        Plan.Changes changes =
+                sink -> rollback.compare(source, arguments.bool("only-deleted"), arguments.bool("with-leases"), sink);
+        boolean saved = !mode.dryRun() || arguments.isSet("plan");
+        if (saved) {
+            save(file, new Plan.Header(current.clusterId(), range, current.revision(), request()), rollback, changes);
         } else {
             changes.passTo(change -> {});
         }
-        if (source != null && rollback.foundNothing()) {
+        if (rollback.foundNothing()) {
             rollback.report();
             String text = "no key differs from the old state; check that it is from before the mistake"
                     + (arguments.bool("prefix") ? "" : ", and add --prefix for all keys with this prefix");
-            if (yes && noOldKey) {
-                throw new ExitException(ExitException.FAILED, text);
+            // The name is probably mistyped, unless it had keys since then, as after a rollback that only deleted.
+            if (!mode.dryRun()
+                    && noOldKey
+                    && rollback.deletions(range, arguments.number("rev"), current.revision())
+                            .isEmpty()) {
+                throw failure(text);
             }
             console.err().println(text).flush();
-        } else if (yes) {
-            write(rollback, plan, arguments, console);
+        } else if (mode.dryRun()) {
+            preview(rollback, saved && !rollback.isEmpty() ? next(file, false) : "");
+        } else if (rollback.isEmpty()) {
+            conclude(rollback, file);
         } else {
-            preview(rollback, saved && !rollback.isEmpty() ? next(plan, arguments) : "", arguments, console);
+            try (Plan plan = Plan.open(file, true)) {
+                if (plan.journal.rollback.mayHaveWritten()) {
+                    throw failure("another command has begun to apply the plan " + file);
+                }
+                write(rollback, plan);
+            }
         }
     }
 
+    /** Resumes or undoes an existing plan. */
+    private void proceed(Plan plan) throws IOException {
+        Session session = Session.of(arguments, console);
+        Client client = session.timedCalls();
+        PagedRange current = new PagedRange(client, plan.header.range(), false);
+        long revision = plan.revision();
+        check(plan, Math.max(revision, plan.journal.lastRevision()), current);
+        Rollback rollback = new Rollback(session, console, client, current, mode);
+        if (rollback.direction(plan).isFinished(mode.withDoubtful())) {
+            rollback.report();
+            console.out()
+                    .println((mode.undo() ? "the undo of " : "the rollback of ") + plan.file
+                            + " has already finished; to write any of its keys again, start a new rollback");
+            return;
+        }
+        rollback.compare(plan, revision);
+        if (mode.dryRun()) {
+            preview(rollback, rollback.isEmpty() ? "" : next(plan.file, mode.withDoubtful()));
+        } else {
+            write(rollback, plan);
+        }
+    }
+
+    /** @param reached a revision that the plan's cluster had */
+    private void check(Plan plan, long reached, PagedRange current) throws IOException {
+        Journal journal = plan.journal;
+        if (journal.tornBytes() > 0) {
+            console.err()
+                    .println("warning: ignoring the last " + journal.tornBytes() + " bytes of the plan " + plan.file
+                            + ", which are not an intact record");
+        }
+        if (plan.header.clusterId() != current.clusterId()) {
+            throw failure("the plan is for cluster " + Long.toHexString(plan.header.clusterId())
+                    + ", but the endpoints belong to " + Long.toHexString(current.clusterId()));
+        } else if (current.revision() < reached) {
+            throw failure("the plan is from revision " + reached + ", but the cluster is at revision "
+                    + current.revision() + ", so it was restored or is another cluster; start a new rollback");
+        } else if (mode.undo() && !journal.rollback.mayHaveWritten()) {
+            throw failure("the plan " + plan.file + " was never applied, so there is nothing to undo");
+        } else if (!mode.undo() && (journal.undo.mayHaveWritten() || journal.undo.isFinished(false))) {
+            throw failure("--undo has run on the plan " + plan.file + "; start a new rollback with another plan file");
+        }
+    }
+
+    private static ExitException failure(String text) {
+        return new ExitException(ExitException.FAILED, text);
+    }
+
     /** Returns the command that writes the changes of a plan, without its connection flags. */
-    private static String next(Plan plan, Arguments arguments) {
+    private String next(Path file, boolean withDoubtful) {
         return "quoratectl rollback --yes " + (arguments.bool(SpaceCheck.IGNORE.name()) ? "--ignore-quotas " : "")
-                + (arguments.isSet("undo") ? "--undo " : "--resume ")
-                + ShellText.quote(plan.file().toString());
+                + (withDoubtful ? "--" + DOUBTFUL + " " : "")
+                + (mode.undo() ? "--undo " : "--resume ")
+                + ShellText.quote(file.toString());
+    }
+
+    private String withConnectionFlags(String advice) {
+        return GlobalFlags.inCommands(advice, arguments, console);
     }
 
     /** @param next the command that applies the saved plan; empty without a plan */
-    private static void preview(Rollback rollback, String next, Arguments arguments, Console console) {
+    private void preview(Rollback rollback, String next) {
         rollback.report();
         SpaceCheck.Shortage shortage = arguments.bool(SpaceCheck.IGNORE.name()) ? null : rollback.shortage();
         String advice = next.isEmpty() ? "add --yes to write the changes" : "to write the changes, run `" + next + "`";
@@ -129,35 +233,52 @@ final class RollbackCommand {
                     .println("the writes need about " + Numbers.size(rollback.storeBytes()))
                     .flush();
         }
-        console.out().println("this was a dry run; " + GlobalFlags.inCommands(advice, arguments, console));
+        console.out().println("this was a dry run; " + withConnectionFlags(advice));
     }
 
-    private static void write(Rollback rollback, Plan plan, Arguments arguments, Console console) throws IOException {
-        String next = GlobalFlags.inCommands(next(plan, arguments), arguments, console);
-        if (!rollback.isEmpty()) {
+    private void write(Rollback rollback, Plan plan) {
+        String next = next(plan.file, mode.withDoubtful());
+        if (plan.readOnly != null && rollback.isEmpty()) {
+            conclude(rollback, plan.file);
+            return;
+        } else if (plan.readOnly != null) {
+            throw failure("cannot record the writes in the plan: " + FailureText.of(plan.readOnly) + "; no key was"
+                    + " written. Make the file writable, or move it to a place where it is");
+        } else if (!rollback.isEmpty()) {
             // The plan stays after a failure, since the remedy for a full store compacts its source.
             SpaceCheck.Shortage shortage = arguments.bool(SpaceCheck.IGNORE.name()) ? null : rollback.shortage();
             if (shortage != null) {
-                throw new ExitException(
-                        ExitException.FAILED,
-                        "no key was written: "
-                                + GlobalFlags.inCommands(shortage.advice(next(plan, arguments)), arguments, console));
+                throw failure("no key was written: " + withConnectionFlags(shortage.advice(next)));
             }
-            rollback.rehearse(next);
-            boolean started = plan.isStarted();
-            plan.setStarted(true);
-            apply(rollback, plan, next);
-            plan.setStarted(started || rollback.hasWritten()); // another rollback may have made the same changes
+            rollback.rehearse(withConnectionFlags(next));
         }
-        if (rollback.report() > 0) {
-            throw new ExitException(ExitException.FAILED, "other clients have changed some keys, which were skipped");
-        } else if (rollback.hasSkippedLeases() && !rollback.hasWritten()) {
-            throw new ExitException(
-                    ExitException.FAILED, "nothing was rolled back: each key that differs was skipped for its lease");
+        try {
+            plan.upgrade();
+            rollback.apply(plan);
+            rollback.direction(plan).recordFinished(mode.withDoubtful());
+        } catch (EtcdException | IOException e) {
+            rollback.report();
+            String cause = e instanceof EtcdException call ? ErrorText.of(call) : plan.file + ": " + FailureText.of(e);
+            throw failure(
+                    cause + "; the rollback is incomplete. To continue it, run `" + withConnectionFlags(next) + "`");
+        }
+        conclude(rollback, plan.file);
+    }
+
+    private void conclude(Rollback rollback, Path file) {
+        rollback.report();
+        if (rollback.doubtful() > 0) {
+            throw failure(rollback.doubtful() + " keys were skipped because the outcome of their transaction is not"
+                    + " recorded, so another client may have written them last. If no client has, run `"
+                    + withConnectionFlags(next(file, true)) + "`");
+        } else if (rollback.conflicts() > 0) {
+            throw failure("other clients have changed some keys, which were skipped");
+        } else if (rollback.isInVain()) {
+            throw failure("nothing was rolled back: each key that differs was skipped for its lease");
         }
     }
 
-    private static KeyRange range(Arguments arguments) {
+    private KeyRange range() {
         boolean prefix = arguments.bool("prefix");
         if (arguments.count() != 1 || (arguments.bytes(0).isEmpty() && !prefix)) {
             throw ExitException.badArguments("rollback command needs one key, or a prefix and `--prefix`");
@@ -168,37 +289,28 @@ final class RollbackCommand {
         return prefix ? KeyRange.prefix(key) : new KeyRange(key, key.concat(KeyRange.FROM_KEY));
     }
 
-    private static Path newFile(Arguments arguments, Console console) {
+    private Path newFile() {
         String name = "rollback-" + console.timer().wallMillis() + ".plan";
         return Path.of(arguments.isSet("plan") ? arguments.text("plan") : name);
     }
 
-    private static void save(Plan plan, Rollback rollback, Plan.Changes changes, Console console) throws IOException {
+    private void save(Path file, Plan.Header header, Rollback rollback, Plan.Changes changes) throws IOException {
         try {
-            plan.write(changes);
+            Plan.write(file, header, changes);
         } catch (IOException e) {
-            throw new ExitException(
-                    ExitException.FAILED,
-                    "cannot save the plan: " + FailureText.of(e) + "; no key was written. Choose another file with"
-                            + " --plan, or continue an existing plan with --resume");
+            throw cannotSave(FailureText.of(e));
         }
         if (rollback.isEmpty()) {
-            Files.delete(plan.file());
+            Files.delete(file);
         } else {
             console.out()
-                    .println("saved the plan, for --resume and --undo: " + plan.file())
+                    .println("saved the plan, for --resume and --undo: " + file)
                     .flush();
         }
     }
 
-    private static void apply(Rollback rollback, Plan plan, String next) throws IOException {
-        try {
-            rollback.apply(plan);
-        } catch (EtcdException e) {
-            rollback.report();
-            throw new ExitException(
-                    ExitException.FAILED,
-                    ErrorText.of(e) + "; the rollback is incomplete. To continue it, run `" + next + "`");
-        }
+    private static ExitException cannotSave(String cause) {
+        return failure("cannot save the plan: " + cause + "; no key was written. Choose another file with --plan, or"
+                + " continue an existing plan with --resume");
     }
 }

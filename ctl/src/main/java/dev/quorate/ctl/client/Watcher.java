@@ -7,13 +7,18 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.ctl.io.Deadline;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /** One watcher, whose responses a thread waits for. Any thread may request progress. */
 @API(status = API.Status.INTERNAL)
 public final class Watcher implements AutoCloseable {
+    /** Silence after which progress is requested again. etcd drops the request while a watcher catches up. */
+    private static final long PROGRESS_NANOS = 250_000_000;
+
     private final Semaphore available = new Semaphore(0);
     private final WatchStream stream;
 
@@ -30,6 +35,20 @@ public final class Watcher implements AutoCloseable {
      */
     public WatchResponse next() {
         return next(Long.MAX_VALUE);
+    }
+
+    /** Waits as {@link #next()}, and requests progress after each silence. Returns null at the deadline. */
+    public @Nullable WatchResponse nextOrProgress(Deadline deadline) {
+        for (; !deadline.hasPassed(); requestProgress()) {
+            try {
+                return next(PROGRESS_NANOS);
+            } catch (EtcdException e) {
+                if (!e.is(EtcdError.CONTEXT_DEADLINE_EXCEEDED)) {
+                    throw e;
+                }
+            }
+        }
+        return null;
     }
 
     /** Waits as {@link #next()}, and fails with {@code DEADLINE_EXCEEDED} after a time without any response. */

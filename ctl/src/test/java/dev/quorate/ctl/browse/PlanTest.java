@@ -22,14 +22,17 @@ class PlanTest {
 
     @Test
     void readsVersion1(@TempDir Path work) throws IOException {
-        Plan plan =
-                Plan.read(Files.write(work.resolve("plan"), Base64.getDecoder().decode(VERSION_1)));
-        List<Plan.Change> changes = new ArrayList<>();
-        plan.passTo(changes::add);
-
+        Path file = Files.write(work.resolve("plan"), Base64.getDecoder().decode(VERSION_1));
         Bytes key = Bytes.utf8("/app/7");
-        assertThat(plan.clusterId()).isEqualTo(0x90e34153d4aa7c82L);
-        assertThat(plan.range()).isEqualTo(new KeyRange(key, Bytes.utf8("/app/7\0")));
+        List<Plan.Change> changes = new ArrayList<>();
+        try (Plan plan = Plan.open(file, false)) {
+            plan.passTo(changes::add);
+            assertThat(plan.header.clusterId()).isEqualTo(0x90e34153d4aa7c82L);
+            assertThat(plan.header.range()).isEqualTo(new KeyRange(key, Bytes.utf8("/app/7\0")));
+            assertThat(plan.revision()).isEqualTo(54);
+            assertThat(plan.journal.rollback.isInDoubt(changes.get(0))).isTrue();
+        }
+
         assertThat(changes).hasSize(1);
         assertThat(changes.get(0).before()).isEqualTo(new KeyValue(key, 54, 54, 1, Bytes.utf8("new"), 0));
         assertThat(changes.get(0).after().value().length()).isEqualTo(20);

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * had a lease (without {@code --with-leases}), is new and has a lease, or was written by another client meanwhile. Such
  * a key is not touched. An undo returns each key that no other client has written to its value before the rollback.
  *
- * <p>Writers, compactions and interruptions act between the calls of the command. An interruption after a transaction
- * leaves the same state as a transaction whose response was lost.
+ * <p>Writers, compactions and interruptions act between the calls of the command. {@link RollbackOwnershipTest} covers
+ * equal values and keys in doubt.
  */
 final class RollbackModel {
     private static final KeyRange ALL = KeyRange.prefix(Bytes.EMPTY);
@@ -57,6 +57,7 @@ final class RollbackModel {
     private long compacted;
     private int values;
     private boolean interrupted;
+    private boolean inDoubt;
     private String where = "";
 
     RollbackModel(Services server, String endpoint, Path work, long seed) {
@@ -109,6 +110,7 @@ final class RollbackModel {
         assertThat(read()).as("%s: dry run", where).isEqualTo(before);
 
         written.clear();
+        inDoubt = false;
         for (boolean done = false; !done; ) {
             String file = compacted > sourceRevision ? " --snapshot " + snapshot : "";
             done = attempt(
@@ -151,6 +153,9 @@ final class RollbackModel {
     }
 
     private void check(String step, Map<Bytes, KeyValue> from, Map<Bytes, KeyValue> to, Map<Bytes, KeyValue> original) {
+        if (inDoubt) {
+            return;
+        }
         Map<Bytes, KeyValue> now = read();
         for (Bytes key : keys) {
             String what = where + ", " + step + ", key " + key;
@@ -189,12 +194,14 @@ final class RollbackModel {
         };
         try {
             Program result = new InProcessCtl(endpoint, others).run(line + " --yes", "");
-            if (interrupted || result.err().contains("compacted")) {
+            if (interrupted || result.err().contains("revision has been compacted")) {
                 return false;
             }
-            boolean conflicts = result.out().contains("another client has changed it");
+            inDoubt |= result.out().contains(" in doubt");
+            boolean conflicts = result.out().contains("another client has changed it")
+                    || result.out().contains(" in doubt");
             boolean inVain = result.out().contains("restored 0 keys, changed 0, deleted 0;")
-                    && (result.out().contains("skip ") || result.err().contains("Error: no key differs"));
+                    && (result.err().contains("for its lease") || result.err().contains("Error: no key differs"));
             assertThat(result.exitCode()).as("%s: %s", where, result).isEqualTo(conflicts || inVain ? 1 : 0);
             assertThat(result.err()).as(where).doesNotContain("incomplete");
             return true;

@@ -312,7 +312,7 @@ class RollbackTest {
         ok("lease revoke " + lease);
         assertThat(ok("export")).isEmpty();
         assertThat(ctl.run(line + "2 --with-leases", "").out()).contains("skip a: its lease has expired");
-        assertThat(error("rollback --yes --resume " + work.resolve("plan"))).contains("nothing was rolled back");
+        assertThat(ok("rollback --yes --resume " + work.resolve("plan"))).contains("already finished");
     }
 
     @Test
@@ -398,6 +398,7 @@ class RollbackTest {
         assertThat(error("rollback a --rev 0")).contains("at least 1");
         assertThat(error("rollback a --rev 9")).contains("future revision");
         assertThat(error("rollback --undo a --only-deleted")).contains("take only a plan file");
+        assertThat(error("rollback a --rev 1 --include-doubtful")).contains("needs `--resume` or `--undo`");
     }
 
     @Test

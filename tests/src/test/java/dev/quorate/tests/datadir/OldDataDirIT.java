@@ -284,19 +284,31 @@ class OldDataDirIT {
     }
 
     /** The history is compacted, so the values can only come from the plans. */
-    @Test
-    void resumesAndUndoesRollbackPlans() throws IOException, InterruptedException {
+    @ParameterizedTest
+    @CsvSource({"a62ea136, false, false", "977eb027, true, false", "format-2, true, true"})
+    void resumesAndUndoesRollbackPlans(String writer, boolean leases, boolean recorded)
+            throws IOException, InterruptedException {
         Path files = work.resolve("unpacked");
-        unpack("rollback-a62ea136.tar.gz", "rollback", files);
+        unpack("rollback-" + writer + ".tar.gz", "rollback", files);
         try (ServerProcess server =
                 ServerCommand.quorate(work).dataDir(files.resolve("data")).start()) {
             String endpoint = "--endpoints=" + server.endpoint();
-            for (String action :
-                    List.of("--resume=" + files.resolve("saved.plan"), "--undo=" + files.resolve("applied.plan"))) {
-                ctl(List.of("rollback", action, "--yes", endpoint, "--command-timeout=30s"));
+            String undo = "--undo=" + files.resolve("applied.plan");
+            String timeout = "--command-timeout=30s";
+            ctl(List.of("rollback", "--resume=" + files.resolve("saved.plan"), "--yes", endpoint, timeout));
+            Program first = Program.run(List.of(CTL, "rollback", undo, "--yes", endpoint, timeout));
+            assertThat(first.exitCode()).as(first.err()).isEqualTo(recorded ? 0 : 1);
+            if (!recorded) {
+                assertThat(first.out()).contains("restored 0 keys, changed 0, deleted 0;", " in doubt");
+                ctl(List.of("rollback", undo, "--yes", "--include-doubtful", endpoint, timeout));
+            }
+            if (leases) {
+                assertThat(etcdctl(server, "lease", "timetolive", "1234", "--keys"))
+                        .contains("saved/leased", "applied/changed")
+                        .doesNotContain("saved/changed", "applied/leased");
             }
             assertThat(etcdctl(server, "get", "saved/", "--prefix"))
-                    .isEqualTo("saved/changed\nold\nsaved/deleted\nold\n");
+                    .isEqualTo("saved/changed\nold\nsaved/deleted\nold\n" + (leases ? "saved/leased\nold\n" : ""));
             assertThat(etcdctl(server, "get", "applied/", "--prefix"))
                     .isEqualTo("applied/added\nnew\napplied/changed\nnew\n");
         }
