@@ -144,6 +144,7 @@ final class SpaceMonitor {
     /**
      * Raises the alarm if this member votes and is full.
      *
+     * @param caughtUp false until the member has caught up after its startup
      * @param checksQuota true after writes: those that other members have admitted pass no check of this quota
      */
     void tick(boolean caughtUp, boolean checksQuota) {
