@@ -4,6 +4,8 @@ package dev.quorate.raft.log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.apiguardian.api.API;
 
 /**
@@ -95,6 +97,15 @@ public interface LogFiles {
      * @throws IOException if it cannot be deleted
      */
     void delete(String name) throws IOException;
+
+    /** Returns a thread for creating or deleting files in the background. The caller shuts it down. */
+    default ExecutorService newThread() {
+        return Executors.newSingleThreadExecutor(task -> {
+            Thread thread = new Thread(task, "quorate-wal-files");
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
 
     /** A file that is open for durable writes. */
     interface LogFile extends AutoCloseable {

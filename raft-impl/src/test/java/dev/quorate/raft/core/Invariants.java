@@ -135,7 +135,8 @@ final class Invariants {
         long term = core.state().log().term(index);
         Joint voters = core.state().tracker().configuration().voters();
         long durable = voters.committedIndex(id -> {
-            SimulatedNode voter = nodes.get((int) id - 1);
+            SimulatedNode voter =
+                    nodes.stream().filter(each -> each.id() == id).findAny().orElseThrow();
             boolean has = voter.storage().term(index) == term || voter.snapshotIndex() >= index;
             return has ? index : 0;
         });

@@ -2,6 +2,7 @@
 package dev.quorate.raft.core;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.raft.simulation.RandomIds;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.ConfChangeSingle;
 import dev.quorate.raft.spi.ConfChangeV2;
@@ -37,6 +38,7 @@ public final class Simulation {
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<Message> network = new ArrayList<>();
     private final Set<Link> cut = new HashSet<>(); // lookups only: the iteration order is undefined
+    private final List<Long> ids;
     private final Invariants invariants;
     private final Map<Bytes, Long> reads = new HashMap<>(); // commit index at the time of each request; lookups only
     private long names;
@@ -49,14 +51,12 @@ public final class Simulation {
      */
     public Simulation(long seed) {
         random = new Random(seed);
-        List<Long> voters = new ArrayList<>();
-        for (long id = 1; id <= VOTERS; id++) {
-            voters.add(id);
-        }
+        ids = RandomIds.draw(random::nextInt, NODES);
+        List<Long> voters = ids.subList(0, VOTERS);
         Snapshot start = new Snapshot(new SnapshotMark(1, 1, ConfState.of(voters, List.of())), Bytes.EMPTY);
         boolean preVote = random.nextBoolean();
         boolean checkQuorum = random.nextBoolean();
-        for (long id = 1; id <= NODES; id++) {
+        for (long id : ids) {
             RaftSettings settings = RaftSettings.of(id)
                     .electionTicks(10)
                     .heartbeatTicks(1)
@@ -151,7 +151,7 @@ public final class Simulation {
         if (fate < 6) {
             network.add(message);
         }
-        SimulatedNode node = nodes.get((int) message.to() - 1);
+        SimulatedNode node = nodes.get(ids.indexOf(message.to()));
         RaftCore core = node.core();
         if (core != null) {
             core.step(message);
@@ -190,7 +190,7 @@ public final class Simulation {
         } else if (dice < 950) {
             changeMembers(core);
         } else if (dice < 953) {
-            core.transferLeader(1 + random.nextInt(NODES));
+            core.transferLeader(someNode().id());
         } else if (node.applied() > node.snapshotIndex() + 5 && node.storage().lastIndex() >= node.applied()) {
             node.compact(node.applied() - random.nextInt(5));
         }
@@ -205,9 +205,9 @@ public final class Simulation {
         List<ConfChangeSingle> changes = new ArrayList<>();
         for (int i = random.nextInt(3); i >= 0; i--) {
             ConfChange.Type type = ConfChange.Type.values()[random.nextInt(ConfChange.Type.values().length)];
-            long id = 1L + random.nextInt(NODES);
-            // Members 1 and 2 always remain voters, so that a change never removes all voters.
-            changes.add(new ConfChangeSingle(id <= 2 ? ConfChange.Type.ADD_NODE : type, id));
+            int number = random.nextInt(NODES);
+            // The first two members always remain voters, so that a change never removes all voters.
+            changes.add(new ConfChangeSingle(number < 2 ? ConfChange.Type.ADD_NODE : type, ids.get(number)));
         }
         ConfChangeV2.Transition transition =
                 changes.size() == 1 ? ConfChangeV2.Transition.AUTO : ConfChangeV2.Transition.JOINT_IMPLICIT;
@@ -220,9 +220,9 @@ public final class Simulation {
             cut.clear();
             return;
         }
-        long from = 1L + random.nextInt(NODES);
+        long from = someNode().id();
         boolean bothWays = random.nextBoolean();
-        for (long to = 1; to <= NODES; to++) {
+        for (long to : ids) {
             if (random.nextBoolean()) {
                 cut.add(new Link(from, to));
                 if (bothWays) {

@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.core.RaftCore;
 import dev.quorate.raft.core.Role;
 import dev.quorate.raft.simulation.Partitions;
+import dev.quorate.raft.simulation.RandomIds;
 import dev.quorate.raft.simulation.SimulatedHost;
 import dev.quorate.raft.simulation.SimulatedNetwork;
 import dev.quorate.raft.simulation.SimulatedProcess;
@@ -39,13 +40,14 @@ import org.jspecify.annotations.Nullable;
 final class ClusterSimulation implements World, HungDisks.Cluster {
     private static final int DEPTH_MAX = 3;
     private static final int MEMBERS_MAX = 6; // at the same time
-    private static final long LAST_ID = 60;
+    private static final int IDS = 60;
     private static final int ROUNDS_MAX =
             1200; // one tick each; a leader may wait 600 ticks before it retries a snapshot
     private static final int WRITES_MAX = 50;
 
     private final Random random;
     private final Profile profile;
+    private final int scale; // of entries and size limits, so that a write of the real WAL spans several sectors
     private final Map<Long, SimulatedMember> members = new TreeMap<>();
     private final List<SimulatedMember> all = new ArrayList<>();
     private final Invariants invariants = new Invariants(members);
@@ -53,18 +55,19 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
     private final Partitions partitions = new Partitions(this, network);
     private final SimulatedMemberSettings settings;
     private final HungDisks hungDisks;
+    private final List<Long> ids; // in the order in which the members are added
     private int lossPercent;
     private int repeatPercent;
     private @Nullable SimulatedLife failing;
     private boolean repaired; // no more faults
     private int depth;
     private int eventsLeft;
-    private long nextId;
     private long hash = 1125899906842597L;
 
     ClusterSimulation(long seed, Profile profile) {
         random = new Random(seed);
         this.profile = profile;
+        scale = profile == Profile.WAL ? 1 + dice(30) : 1;
         boolean preVote = dice(3) > 0;
         int electionTicks = 4 + dice(7);
         NodeTimes times = new NodeTimes(Duration.ofMillis(100), electionTicks, preVote, 30, dice(2) == 0);
@@ -75,15 +78,15 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
             repeatPercent = dice(8);
             network.faults(lossPercent, repeatPercent, true);
         }
+        ids = RandomIds.draw(this, IDS);
         int count = dice(8) == 0 ? 1 : dice(4) == 0 ? 5 : 3;
         List<Entry> entries = new ArrayList<>();
-        for (long id = 1; id <= count; id++) {
+        for (long id : ids.subList(0, count)) {
             ConfChange change = new ConfChange(0, ConfChange.Type.ADD_NODE, id, Bytes.EMPTY);
-            entries.add(new Entry(1, id, EntryType.CONF_CHANGE, change.encode()));
+            entries.add(new Entry(1, entries.size() + 1L, EntryType.CONF_CHANGE, change.encode()));
         }
         invariants.bootstrap(entries);
-        nextId = 1L + count;
-        for (long id = 1; id <= count; id++) {
+        for (long id : ids.subList(0, count)) {
             SimulatedMember member = add(id);
             entries.forEach(entry -> member.disk().put(entry, invariants));
             member.disk().put(new HardState(1, 0, count), invariants);
@@ -91,20 +94,23 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
         }
     }
 
-    /** Entries have up to 60 bytes of data and take about 100 more in memory. */
+    /** Entries have up to 60 bytes of data, times the scale, and take about 100 more in memory. */
     private LogLimits limits() {
         return new LogLimits(
                 4 + dice(40),
-                200 + dice(5000),
+                scale * (200L + dice(5000)),
                 dice(20),
-                dice(3) == 0 ? dice(5000) : 0,
-                500 + dice(5000),
-                500 + dice(10_000),
-                400 + dice(2000));
+                dice(3) < (profile == Profile.WAL ? 2 : 1) ? dice(5000) : 0,
+                scale * (500L + dice(5000)),
+                scale * (500L + dice(10_000)),
+                scale * (400L + dice(2000)));
     }
 
     private SimulatedMember add(long id) {
         SimulatedMember member = new SimulatedMember(id);
+        if (profile == Profile.WAL) {
+            member.useWal(this);
+        }
         members.put(id, member);
         all.add(member);
         return member;
@@ -160,14 +166,28 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
         if (repaired || life.isDead()) {
             return;
         }
-        if (life.crashesNow()) {
+        if (life.crashesNow() || tearsWrite(life)) {
             crashed(life);
             return;
         }
         if (depth == 0 && profile.hasDiskFaults() && hungDisks.maybeHang(life)) {
             return;
         }
-        if (depth < DEPTH_MAX && dice(4) == 0) {
+        interleave(life);
+    }
+
+    /** Adds crashes during the writes of the real WAL, which other crashes rarely hit. */
+    private boolean tearsWrite(SimulatedLife life) {
+        return profile == Profile.WAL
+                && depth < DEPTH_MAX
+                && life.workers().stream()
+                        .anyMatch(worker -> worker.isCurrent() && worker.name().endsWith("-log"))
+                && dice(60) == 0;
+    }
+
+    @Override
+    public void interleave(SimulatedLife life) {
+        if (!repaired && depth < DEPTH_MAX && dice(4) == 0) {
             depth++;
             for (int i = dice(8); i >= 0 && eventsLeft > 0 && !life.isDead(); i--) {
                 step();
@@ -313,9 +333,10 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
 
     /** Advances the clock of a random member by a tick. Clocks have different speeds. */
     private @Nullable SimulatedMember tick() {
-        SimulatedMember member = all.get(dice(all.size()));
+        int number = dice(all.size());
+        SimulatedMember member = all.get(number);
         SimulatedLife life = member.life();
-        if (life == null || member.isPaused() || dice(4) < (int) (member.id() % 3)) {
+        if (life == null || member.isPaused() || dice(4) < (number + 1) % 3) {
             return null;
         }
         life.tick();
@@ -330,7 +351,7 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
         }
         int dice = dice(100);
         if (dice < 50) {
-            life.clients().write(node, dice(60));
+            life.clients().write(node, dice(60 * scale));
         } else if (dice < 90) {
             life.clients().read(node);
         } else if (profile.changesMembers() && dice < 96) {
@@ -349,10 +370,10 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
         long id;
         if (dice(10) == 0) { // probably an invalid change
             type = ConfChange.Type.values()[dice(ConfChange.Type.values().length)];
-            id = 1L + dice((int) nextId);
-        } else if (size < MEMBERS_MAX && nextId <= LAST_ID && dice(2) == 0) {
+            id = ids.get(dice(Math.min(all.size() + 1, IDS)));
+        } else if (size < MEMBERS_MAX && all.size() < IDS && dice(2) == 0) {
             type = dice(2) == 0 ? ConfChange.Type.ADD_NODE : ConfChange.Type.ADD_LEARNER_NODE;
-            id = nextId;
+            id = ids.get(all.size());
         } else if (!confState.learners().isEmpty() && dice(2) == 0) {
             type = ConfChange.Type.ADD_NODE;
             id = confState.learners().get(dice(confState.learners().size()));
@@ -361,7 +382,7 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
             id = confState.voters().get(dice(confState.voters().size()));
         } else {
             type = ConfChange.Type.UPDATE_NODE;
-            id = 1L + dice((int) nextId);
+            id = ids.get(dice(Math.min(all.size() + 1, IDS)));
         }
         return new ConfChange(0, type, id, Bytes.EMPTY);
     }
@@ -369,9 +390,8 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
     /** Starts members that were added. */
     private void startNewMembers() {
         MachineState state = invariants.state(invariants.applied());
-        while (nextId <= LAST_ID && state.wasMember(nextId)) {
-            add(nextId).start(this, settings);
-            nextId++;
+        while (all.size() < IDS && state.wasMember(ids.get(all.size()))) {
+            add(ids.get(all.size())).start(this, settings);
         }
     }
 
@@ -617,10 +637,10 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
 
     private boolean agrees() {
         ConfState confState = invariants.state(invariants.applied()).confState();
-        List<Long> ids = new ArrayList<>(confState.voters());
-        ids.addAll(confState.learners());
+        List<Long> current = new ArrayList<>(confState.voters());
+        current.addAll(confState.learners());
         boolean led = false;
-        for (long id : ids) {
+        for (long id : current) {
             SimulatedMember member = members.get(id);
             SimulatedLife life = member == null ? null : member.life();
             RaftCore core = life == null ? null : life.core();
@@ -634,12 +654,19 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
         return led && invariants.applied() == invariants.committed();
     }
 
+    int tornTails() {
+        return all.stream().mapToInt(SimulatedMember::tornTails).sum();
+    }
+
     /** Returns statistics of the run. */
     String summary() {
+        String wal = profile == Profile.WAL
+                ? ", " + tornTails() + " torn tails, " + invariants.servedEntries() + " entries served from the WAL"
+                : "";
         return String.format(
                 Locale.ROOT,
                 "hash %016x, %d entries committed, %d leaders, %d members, %d writes and %d reads answered, %d dropped,"
-                        + " %d disks hung",
+                        + " %d disks hung%s",
                 hash,
                 invariants.committed(),
                 invariants.leaders(),
@@ -647,6 +674,7 @@ final class ClusterSimulation implements World, HungDisks.Cluster {
                 history().answeredWrites(),
                 history().answeredReads(),
                 history().refused(),
-                hungDisks.checked());
+                hungDisks.checked(),
+                wal);
     }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -15,9 +14,10 @@ final class ClusterSimulationTest {
     private static final int EVENTS = 20_000;
     private static final int SEEDS = 10;
 
-    @Test
-    void keepsTheInvariantsWithOneSeed() {
-        assertThat(run(TestSeed.VALUE, Profile.ALL).history().answeredWrites()).isPositive();
+    @ParameterizedTest
+    @EnumSource(names = {"ALL", "WAL"})
+    void keepsTheInvariantsWithOneSeed(Profile profile) {
+        assertThat(run(TestSeed.VALUE, profile).history().answeredWrites()).isPositive();
     }
 
     @ParameterizedTest
@@ -26,19 +26,27 @@ final class ClusterSimulationTest {
     void keepsTheInvariants(Profile profile) {
         int written = 0;
         int read = 0;
+        int torn = 0;
+        long served = 0;
         for (long seed : TestSeed.range(SEEDS).toArray()) {
             ClusterSimulation simulation = run(seed, profile);
             written += simulation.history().answeredWrites();
             read += simulation.history().answeredReads();
+            torn += simulation.tornTails();
+            served += simulation.invariants().servedEntries();
         }
         assertThat(written).isGreaterThan(50 * SEEDS);
         assertThat(read).isGreaterThan(50 * SEEDS);
+        if (profile == Profile.WAL) {
+            assertThat(torn).isPositive();
+            assertThat(served).isPositive();
+        }
     }
 
-    @Test
-    void isDeterministic() {
-        assertThat(hash(7)).isEqualTo(hash(7));
-        assertThat(hash(8)).isNotEqualTo(hash(7));
+    @ParameterizedTest
+    @EnumSource(names = {"ALL", "WAL"})
+    void isDeterministic(Profile profile) {
+        assertThat(hash(7, profile)).isEqualTo(hash(7, profile)).isNotEqualTo(hash(8, profile));
     }
 
     private static ClusterSimulation run(long seed, Profile profile) {
@@ -51,8 +59,8 @@ final class ClusterSimulationTest {
         return simulation;
     }
 
-    private static long hash(long seed) {
-        ClusterSimulation simulation = new ClusterSimulation(seed, Profile.ALL);
+    private static long hash(long seed, Profile profile) {
+        ClusterSimulation simulation = new ClusterSimulation(seed, profile);
         simulation.run(5_000);
         return simulation.hash();
     }

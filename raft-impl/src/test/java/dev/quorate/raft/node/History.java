@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.spi.Consensus.DropReason;
 import dev.quorate.raft.spi.Entry;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,7 +41,9 @@ final class History {
     }
 
     static Bytes command(long id, int length) {
-        return Bytes.wrap(ByteBuffer.allocate(Long.BYTES + length).putLong(id).array());
+        byte[] data = new byte[Long.BYTES + length];
+        Arrays.fill(data, (byte) (id % 8)); // zeroes look like a torn sector, and other bytes reveal one
+        return Bytes.wrap(ByteBuffer.wrap(data).putLong(id).array());
     }
 
     static long id(Entry entry) {

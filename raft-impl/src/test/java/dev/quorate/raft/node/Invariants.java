@@ -12,6 +12,7 @@ import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.HardState;
+import dev.quorate.raft.spi.LogReader;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.Snapshot;
@@ -50,6 +51,7 @@ final class Invariants implements Rules {
     private final List<MachineState> states = new ArrayList<>(List.of(MachineState.EMPTY));
     private final TreeMap<Long, ConfState> confStates = new TreeMap<>(Map.of(0L, ConfState.EMPTY));
     private @Nullable Violation first;
+    private long served;
 
     Invariants(Map<Long, SimulatedMember> members) {
         this.members = members;
@@ -292,6 +294,30 @@ final class Invariants implements Rules {
                 "a snapshot is received before the log records it",
                 process,
                 snapshot);
+    }
+
+    @Override
+    public void read(SimulatedProcess process, long from, LogReader.Slice slice) {
+        process.touched();
+        String rule = "the WAL serves only committed entries";
+        require(from + slice.entries().size() - 1 <= committed(), rule, process, slice, committed());
+        require(slice.previousTerm() == committedTerms.get((int) from - 1), rule, process, slice);
+        long index = from;
+        for (Entry entry : slice.entries()) {
+            Written expected = written.get(new At(committedTerms.get((int) index), index));
+            require(expected != null && expected.entry().equals(entry), rule, process, index, entry);
+            index++;
+        }
+    }
+
+    @Override
+    public void served(int count) {
+        served += count;
+    }
+
+    /** Returns the number of entries that real logs have read for followers. */
+    long servedEntries() {
+        return served;
     }
 
     @Override

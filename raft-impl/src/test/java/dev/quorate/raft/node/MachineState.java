@@ -10,6 +10,7 @@ import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * State after an entry: number of applied commands, a hash of all entries, and the membership.
@@ -18,11 +19,11 @@ import java.util.List;
  * @param term its term
  * @param revision number of applied commands
  * @param hash hash of all entries
- * @param ever all members so far, a bit for each id
+ * @param ever all members so far
  * @param confState the current members
  */
-record MachineState(long index, long term, long revision, long hash, long ever, ConfState confState) {
-    static final MachineState EMPTY = new MachineState(0, 0, 0, 17, 0, ConfState.EMPTY);
+record MachineState(long index, long term, long revision, long hash, List<Long> ever, ConfState confState) {
+    static final MachineState EMPTY = new MachineState(0, 0, 0, 17, List.of(), ConfState.EMPTY);
 
     /** Every seventh configuration change is rejected without a reason, as a server may do. */
     private static final int REJECTION_INTERVAL = 7;
@@ -37,8 +38,10 @@ record MachineState(long index, long term, long revision, long hash, long ever, 
             return new MachineState(entry.index(), entry.term(), commands, mixed, ever, confState);
         }
         ConfChange change = ConfChange.decode(entry.data());
-        return new MachineState(
-                entry.index(), entry.term(), commands, mixed, ever | 1L << change.nodeId(), changed(change));
+        List<Long> members = Stream.concat(ever.stream(), Stream.of(change.nodeId()))
+                .distinct()
+                .toList();
+        return new MachineState(entry.index(), entry.term(), commands, mixed, members, changed(change));
     }
 
     static boolean isCommand(Entry entry) {
@@ -64,7 +67,7 @@ record MachineState(long index, long term, long revision, long hash, long ever, 
     }
 
     boolean wasMember(long id) {
-        return (ever >>> id & 1) == 1;
+        return ever.contains(id);
     }
 
     boolean isMember(long id) {
@@ -93,29 +96,31 @@ record MachineState(long index, long term, long revision, long hash, long ever, 
     }
 
     byte[] encode() {
-        return new ProtoWriter(64)
-                .varintAlways(1, index)
+        ProtoWriter writer = new ProtoWriter(64);
+        ever.forEach(id -> writer.varintAlways(5, id));
+        return writer.varintAlways(1, index)
                 .varintAlways(2, term)
                 .varintAlways(3, revision)
                 .varintAlways(4, hash)
-                .varintAlways(5, ever)
                 .bytes(6, confState.encode())
                 .toBytes()
                 .toArray();
     }
 
     static MachineState decode(byte[] encoded) {
-        long[] numbers = new long[6];
+        long[] numbers = new long[5];
+        List<Long> ever = new ArrayList<>();
         Bytes confState = Bytes.EMPTY;
         ProtoReader reader = new ProtoReader(Bytes.wrap(encoded));
         while (reader.next()) {
             if (reader.field() == 6) {
                 confState = reader.bytes();
+            } else if (reader.field() == 5) {
+                ever.add(reader.varint());
             } else {
                 numbers[reader.field()] = reader.varint();
             }
         }
-        return new MachineState(
-                numbers[1], numbers[2], numbers[3], numbers[4], numbers[5], ConfState.decode(confState));
+        return new MachineState(numbers[1], numbers[2], numbers[3], numbers[4], ever, ConfState.decode(confState));
     }
 }

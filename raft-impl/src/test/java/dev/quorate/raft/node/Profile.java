@@ -16,7 +16,9 @@ enum Profile {
     /** Members are added, promoted and removed; leadership is transferred. Includes crashes and network faults. */
     MEMBERS(true, true, false, true),
     /** All faults. */
-    ALL(true, true, true, true);
+    ALL(true, true, true, true),
+    /** All faults, with the real WAL on simulated files. */
+    WAL(true, true, true, true);
 
     private final boolean network;
     private final boolean crashes;

@@ -3,6 +3,7 @@ package dev.quorate.raft.node;
 
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.raft.core.RaftCore;
+import dev.quorate.raft.log.SimulatedWal;
 import dev.quorate.raft.simulation.SimulatedDisk;
 import dev.quorate.raft.simulation.SimulatedLog;
 import dev.quorate.raft.simulation.SimulatedProcess;
@@ -57,18 +58,19 @@ final class SimulatedLife extends SimulatedProcess {
         return memory;
     }
 
-    void start(SimulatedMemberSettings settings) {
+    /** @param wal null if the member has no real log */
+    void start(SimulatedMemberSettings settings, SimulatedWal.@Nullable Opened wal) {
         LogLimits limits = settings.limits();
         memory = new MemoryShare(Math.max(limits.transferBytesMax(), limits.pendingBytesMax()));
         SimulatedDisk disk = member.disk();
         RaftConfig config = new RaftConfig(member.id(), settings.limits(), settings.times(), memory);
-        StoredLog stored = new StoredLog(disk.state(), disk.mark(), entries(disk));
+        StoredLog stored = wal == null ? new StoredLog(disk.state(), disk.mark(), entries(disk)) : wal.stored();
         Ticker ticker = (interval, task) -> {
             tick = task;
             return () -> tick = null;
         };
         NodePorts ports = new NodePorts(
-                new SimulatedLog(this, disk, world, world.invariants()),
+                new SimulatedLog(this, disk, world, world.invariants(), wal == null ? null : wal.log()),
                 machine,
                 world.transport(this),
                 ticker,
@@ -203,6 +205,11 @@ final class SimulatedLife extends SimulatedProcess {
     @Override
     public void block() {
         world.block(this);
+    }
+
+    @Override
+    public void interleave() {
+        world.interleave(this);
     }
 
     @Override

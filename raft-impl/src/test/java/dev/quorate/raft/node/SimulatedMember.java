@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.node;
 
+import dev.quorate.raft.log.SimulatedWal;
 import dev.quorate.raft.simulation.SimulatedDisk;
 import dev.quorate.raft.simulation.SimulatedHost;
 import dev.quorate.raft.spi.SnapshotMark;
@@ -11,6 +12,7 @@ final class SimulatedMember implements SimulatedHost {
     private final long id;
     private final SimulatedDisk disk;
     private final SimulatedStore store = new SimulatedStore();
+    private @Nullable SimulatedWal wal;
     private @Nullable SimulatedLife life;
     private boolean paused;
     private boolean retired;
@@ -27,6 +29,15 @@ final class SimulatedMember implements SimulatedHost {
 
     SimulatedDisk disk() {
         return disk;
+    }
+
+    /** Makes all processes of this member use the real WAL. */
+    void useWal(World world) {
+        wal = new SimulatedWal(disk, world, world.invariants());
+    }
+
+    int tornTails() {
+        return wal == null ? 0 : wal.tornTails();
     }
 
     SimulatedStore store() {
@@ -59,14 +70,16 @@ final class SimulatedMember implements SimulatedHost {
 
     /** Starts a process with the persistent data. */
     void start(World world, SimulatedMemberSettings settings) {
+        SimulatedLife next = new SimulatedLife(this, world);
+        SimulatedWal.Opened opened =
+                wal == null ? null : wal.open(next, store.latest().index());
         SnapshotMark mark = disk.mark();
         if (mark.index() > store.latest().index()) {
             install(mark, world.invariants()); // the last process died before it could install this snapshot
         }
         paused = false;
-        SimulatedLife next = new SimulatedLife(this, world);
         life = next;
-        next.start(settings);
+        next.start(settings, opened);
     }
 
     void install(SnapshotMark mark, Invariants invariants) {
@@ -84,7 +97,9 @@ final class SimulatedMember implements SimulatedHost {
         if (dying != null) {
             life = null;
             dying.die();
-            disk.breakOff(world);
+            if (wal == null) { // otherwise the next start finds out what the files have kept
+                disk.breakOff(world);
+            }
             store.crash(world);
         }
     }

@@ -9,6 +9,9 @@ interface World extends Chance {
     /** Runs other events while a member waits for its disk. The member may be dead afterwards. */
     void block(SimulatedLife life);
 
+    /** Like {@link #block}, but the disk does not hang. By default, no other event happens. */
+    default void interleave(SimulatedLife life) {}
+
     /** Returns whether the current write of a member fails. */
     boolean failsNow(SimulatedLife life);
 

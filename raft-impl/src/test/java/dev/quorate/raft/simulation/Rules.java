@@ -2,6 +2,7 @@
 package dev.quorate.raft.simulation;
 
 import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.LogReader;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
@@ -68,6 +69,12 @@ public interface Rules {
      * @param message the message
      */
     default void repeats(Message message) {}
+
+    /** Called with the result of reading committed entries from a real log, from an index on. */
+    default void read(SimulatedProcess process, long first, LogReader.Slice slice) {}
+
+    /** Called with the number of entries that a real log has read for a follower. */
+    default void served(int count) {}
 
     /** Called when a proposal arrives before an earlier message of the same link. */
     default void overtaken(Message message) {}

@@ -6,6 +6,7 @@ import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.SnapshotMark;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Persistent part of a log. A write consists of several records. If the process dies during the write, or the write
@@ -200,6 +201,20 @@ public final class SimulatedDisk {
         if (!recordsInProgress.isEmpty()) {
             keep(chance.dice(recordsInProgress.size() + 1));
         }
+    }
+
+    /**
+     * Ends an interrupted write, and keeps its first records until a condition holds.
+     *
+     * @return whether it holds
+     */
+    public boolean keepUntil(BooleanSupplier condition) {
+        List<Runnable> records = recordsInProgress;
+        recordsInProgress = List.of();
+        for (int i = 0; i < records.size() && !condition.getAsBoolean(); i++) {
+            records.get(i).run();
+        }
+        return condition.getAsBoolean();
     }
 
     private void keep(int count) {

@@ -12,9 +12,11 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
-/** The log of one process of a member. */
+/** The log of one process of a member. If it wraps a real log, the disk is the model of that log. */
 public final class SimulatedLog implements RaftLog {
     /** Each entry counts as large, so that followers also exceed the room on disk and need a snapshot. */
     private static final long ENTRY_BYTES = 4 << 20;
@@ -25,6 +27,8 @@ public final class SimulatedLog implements RaftLog {
     private final SimulatedDisk disk;
     private final Chance chance;
     private final Rules rules;
+    private final @Nullable RaftLog real;
+    private final @Nullable CheckedReader realReader;
     private boolean failed;
     private boolean closed;
 
@@ -37,17 +41,35 @@ public final class SimulatedLog implements RaftLog {
      * @param rules the rules to check
      */
     public SimulatedLog(SimulatedProcess process, SimulatedDisk disk, Chance chance, Rules rules) {
+        this(process, disk, chance, rules, null);
+    }
+
+    /** Opens a log that passes each call on to a real one, if there is one. */
+    public SimulatedLog(
+            SimulatedProcess process, SimulatedDisk disk, Chance chance, Rules rules, @Nullable RaftLog real) {
+        this.real = real;
+        realReader = real == null ? null : new CheckedReader(real.reader().orElseThrow(), process, chance, rules);
         this.process = process;
         this.disk = disk;
         this.chance = chance;
         this.rules = rules;
     }
 
-    private void write(List<Runnable> records) {
+    private void write(List<Runnable> records, Consumer<RaftLog> call) {
         process.requireAlive();
         rules.require(!failed, "nothing is written after a write has failed", process);
         rules.require(!closed, "nothing is written to a closed log", process);
         disk.begin(records);
+        if (real != null) {
+            failed = true; // unless the call returns
+            call.accept(real);
+            failed = false;
+            disk.finish();
+            if (realReader != null && chance.dice(4) == 0) {
+                realReader.probe(disk);
+            }
+            return;
+        }
         process.block();
         process.requireAlive();
         if (process.failsNow()) {
@@ -73,31 +95,38 @@ public final class SimulatedLog implements RaftLog {
         if (!state.equals(noted)) {
             records.add(() -> disk.put(state, rules));
         }
-        write(records);
+        write(records, log -> log.append(entries, state));
     }
 
     @Override
     public void snapshot(SnapshotMark mark) {
         rules.noted(process, mark);
-        write(List.of(() -> disk.note(mark), () -> disk.raise(mark)));
+        write(List.of(() -> disk.note(mark), () -> disk.raise(mark)), log -> log.snapshot(mark));
     }
 
     @Override
     public void install(Snapshot snapshot) {
         rules.vouches(process, snapshot);
-        write(List.of(() -> disk.install(snapshot.mark()), () -> disk.raise(snapshot.mark())));
+        write(
+                List.of(() -> disk.install(snapshot.mark()), () -> disk.raise(snapshot.mark())),
+                log -> log.install(snapshot));
     }
 
     @Override
     public void release(long index) {
         rules.require(
                 index <= disk.mark().index(), "the log is truncated only up to its last snapshot", process, index);
-        disk.release(index - (long) chance.dice(2) * chance.dice(SPARE_ENTRIES_MAX));
+        if (real == null) {
+            disk.release(index - (long) chance.dice(2) * chance.dice(SPARE_ENTRIES_MAX));
+        } else {
+            disk.release(index);
+            real.release(index);
+        }
     }
 
     @Override
     public Optional<LogReader> reader() {
-        return Optional.of(new Reader());
+        return Optional.of(realReader == null ? new Reader() : realReader);
     }
 
     private final class Reader implements LogReader {
@@ -134,5 +163,8 @@ public final class SimulatedLog implements RaftLog {
     @Override
     public void close() {
         closed = true;
+        if (real != null) {
+            real.close();
+        }
     }
 }

@@ -42,6 +42,9 @@ public abstract class SimulatedProcess {
     /** Waits for the disk while other events happen. The process may be dead afterwards. */
     public abstract void block();
 
+    /** Like {@link #block}, but the disk does not hang. By default, no other event happens. */
+    public void interleave() {}
+
     /** Called when the process dies within a call. */
     public abstract void crash();
 
