@@ -83,6 +83,7 @@ final class ExportCommand {
             }
         }
         if (export.leased > 0) {
+            console.out().flush();
             console.err()
                     .println(
                             arguments.bool("skip-leased")

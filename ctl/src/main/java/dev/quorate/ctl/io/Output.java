@@ -17,7 +17,7 @@ public final class Output {
     private static final int CAPACITY = 8192;
 
     private final OutputStream target;
-    private final boolean lossy;
+    private final boolean messages;
     private final byte[] buffer = new byte[CAPACITY];
     private int used;
 
@@ -30,14 +30,14 @@ public final class Output {
         this(target, false);
     }
 
-    private Output(OutputStream target, boolean lossy) {
+    private Output(OutputStream target, boolean messages) {
         this.target = target;
-        this.lossy = lossy;
+        this.messages = messages;
     }
 
     /**
-     * Returns an output for progress and warnings. It fails only for a closed pipe, so that a full log file does not
-     * interrupt a command.
+     * Returns an output for progress and warnings, which writes each line at once. It fails only for a closed pipe, so
+     * that a full log file does not interrupt a command.
      */
     public static Output forMessages(OutputStream target) {
         return new Output(target, true);
@@ -78,12 +78,20 @@ public final class Output {
 
     /** Writes text and the end of the line. */
     public synchronized Output println(String text) {
-        return print(text).print("\n");
+        return print(text).endLine();
     }
 
     /** Writes bytes and the end of the line. */
     public synchronized Output println(Bytes bytes) {
-        return print(bytes).print("\n");
+        return print(bytes).endLine();
+    }
+
+    private Output endLine() {
+        print("\n");
+        if (messages) {
+            flush();
+        }
+        return this;
     }
 
     /** Passes all buffered bytes to the stream. */
@@ -98,7 +106,7 @@ public final class Output {
 
     private void fail(IOException cause) {
         OutputException failure = new OutputException(cause);
-        if (!lossy || failure.isClosedPipe()) {
+        if (!messages || failure.isClosedPipe()) {
             throw failure;
         }
     }

@@ -50,13 +50,16 @@ final class DataDirs {
         }
         long nanos = arguments.nanos(TIMEOUT.name());
         Deadline deadline = nanos == 0 ? Deadline.none(console.timer()) : Deadline.after(console.timer(), nanos);
-        while (true) {
+        for (boolean first = true; ; first = false) {
             try {
                 return open(folder, arguments);
             } catch (BootException e) {
                 if (!e.isInUse() || deadline.hasPassed()) {
                     throw e;
                 }
+            }
+            if (first) {
+                console.err().println("waiting for the process that uses data dir " + folder + " to stop");
             }
             try {
                 console.timer().pause(RETRY_NANOS);

@@ -48,7 +48,8 @@ final class RecoverCommand {
                     Path.of(arguments.text("data-dir")),
                     confirmed,
                     console.timer()::wallMillis,
-                    console.out()::println);
+                    line -> console.out().println(line).flush(),
+                    console.err()::println);
             Deadline deadline = Deadline.after(console.timer(), arguments.nanos("timeout"));
             for (boolean done = request.submit(); !done; done = request.poll(deadline.hasPassed())) {
                 try {

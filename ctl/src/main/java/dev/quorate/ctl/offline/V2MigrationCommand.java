@@ -119,7 +119,7 @@ final class V2MigrationCommand {
             throw ExitException.badArguments("--storage has no effect, since there is nothing to migrate: run"
                     + " \"quoratectl storage convert --data-dir=" + dataDir + " --to=" + storage + "\"");
         }
-        console.out().println("no v2 keys to migrate");
+        console.out().println("no v2 keys to migrate").flush();
         Path kept = DataDir.keptMember(dataDir);
         if (Files.exists(kept)) { // the report of that migration stays
             console.err()

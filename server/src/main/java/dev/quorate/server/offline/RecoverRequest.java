@@ -37,14 +37,18 @@ public final class RecoverRequest {
     private final RecoverFiles files;
     private final LongSupplier wallMillis;
     private final Consumer<String> output;
+    private final Consumer<String> progress;
     private List<String> shown = List.of();
     private long heardMillis;
+    private long checkedMillis; // of the last response or look at the lock
 
-    /** Creates a request that changes nothing unless it is confirmed. The output receives one line at a time. */
-    public RecoverRequest(Path data, boolean confirmed, LongSupplier wallMillis, Consumer<String> output) {
+    /** Creates a request that changes nothing unless it is confirmed. Both consumers receive one line at a time. */
+    public RecoverRequest(
+            Path data, boolean confirmed, LongSupplier wallMillis, Consumer<String> output, Consumer<String> progress) {
         this.data = data;
         this.wallMillis = wallMillis;
         this.output = output;
+        this.progress = progress;
         request = confirmed ? Request.RECOVER : Request.CHECK;
         files = new RecoverFiles(data, wallMillis);
     }
@@ -81,7 +85,6 @@ public final class RecoverRequest {
                     "Start it within " + RecoverFiles.EXPIRY_MINUTES + " minutes. It then recovers, or logs why it"
                             + " refuses. To cancel, delete " + files.fileOf(request));
         }
-        heardMillis = wallMillis.getAsLong();
         return !running;
     }
 
@@ -157,6 +160,7 @@ public final class RecoverRequest {
             lines.subList(continues ? shown.size() : 0, end).forEach(output);
             shown = lines;
             heardMillis = wallMillis.getAsLong();
+            checkedMillis = heardMillis;
         }
         if (response.state().isFinal()) {
             if (request == Request.CHECK
@@ -167,12 +171,15 @@ public final class RecoverRequest {
                 throw new IllegalArgumentException(
                         "the recovery is refused, and the data is unchanged: " + lines.get(end));
             }
-        } else if (Math.abs(wallMillis.getAsLong() - heardMillis) > SILENCE_MILLIS) {
-            heardMillis = wallMillis.getAsLong();
+        } else if (Math.abs(wallMillis.getAsLong() - checkedMillis) >= SILENCE_MILLIS) {
+            checkedMillis = wallMillis.getAsLong();
             if (!isRunning()) {
                 throw new IllegalArgumentException(
                         "the instance has stopped. Start it again, and it goes on; its log has the result");
             }
+            progress.accept(
+                    "still waiting: the instance has reported nothing for " + (checkedMillis - heardMillis) / 1000
+                            + " seconds; see its log. It goes on if you interrupt this command");
         }
         return response.state().isFinal();
     }

@@ -103,7 +103,10 @@ class OfflineCommandsTest {
                     .contains("in use");
             assertThat(TimeUnit.NANOSECONDS.toSeconds(lines.pausedNanos())).isEqualTo(3);
             onPause = member::close;
-            assertThat(run("etcdutl defrag --data-dir DIR")).startsWith("0 finished");
+            assertThat(run("etcdutl defrag --data-dir DIR"))
+                    .startsWith("0 waiting for the process")
+                    .hasLineCount(2)
+                    .contains("finished");
         }
     }
 
