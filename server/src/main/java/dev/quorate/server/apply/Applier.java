@@ -136,6 +136,7 @@ public final class Applier implements StateMachine {
         int next = 0;
         while (next < entries.size()) {
             next = applyBatch(entries, next);
+            transfer.applied(entries.get(next - 1).index());
         }
         if (rejectedConfChanges.isEmpty()) {
             return List.of();

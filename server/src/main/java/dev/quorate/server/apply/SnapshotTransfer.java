@@ -25,6 +25,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +50,10 @@ public final class SnapshotTransfer {
     private final Runnable onInstalled;
     private final Stopwatch saves;
     private final Stopwatch syncs;
-    private volatile boolean installing;
+    private final Queue<Long> savedIndexes = new ConcurrentLinkedQueue<>(); // of the snapshots that have files
+
+    /** Unlike the index in storage, it reaches an installed snapshot only when a restart no longer needs the file. */
+    private volatile long appliedIndex;
 
     /**
      * Creates the transfer.
@@ -79,6 +84,7 @@ public final class SnapshotTransfer {
                 "The latency distributions of fsyncing .snap.db file",
                 Metrics.exponentialBuckets(0.001, 2, 14));
         this.received = received;
+        appliedIndex = StoreReplacement.storedIndex(state.engine());
         this.calls = calls;
         this.onInstalled = onInstalled;
         progress = new TransferProgress(environment.clock()::monotonicNanos);
@@ -133,17 +139,27 @@ public final class SnapshotTransfer {
     }
 
     void receive(Snapshot snapshot, InputStream content) throws IOException {
-        long stored = StoreReplacement.storedIndex(state.engine());
-        // During an installation, storage already holds the index of the snapshot although the content is not durable.
-        // A restart would still need the file.
-        if (!installing) {
-            received.removeUpTo(stored); // snapshots that were superseded before their installation
-        }
         Runnable saved = saves.start();
         try (TransferProgress.Step step = progress.begin("", "receiving a snapshot")) {
             received.receive(snapshot, content, state.engine(), syncs::start, step);
         }
         saved.run();
+        savedIndexes.add(snapshot.index());
+        removeObsolete();
+    }
+
+    /** Called after each batch and each installation. */
+    void applied(long index) {
+        appliedIndex = index;
+        removeObsolete();
+    }
+
+    /** Raft does not report that it ignores a snapshot, but it installs none at or below the applied index. */
+    private void removeObsolete() {
+        long index = appliedIndex;
+        if (!savedIndexes.isEmpty() && savedIndexes.removeIf(saved -> saved <= index)) {
+            received.removeUpTo(index);
+        }
     }
 
     void install(Snapshot snapshot) {
@@ -154,7 +170,6 @@ public final class SnapshotTransfer {
         }
         log("applying snapshot", before, snapshot);
         StorageEngine engine = state.engine();
-        installing = true; // stays true after a failure, so that the file is kept for the restart
         try (TransferProgress.Step step = progress.begin("", "installing a snapshot")) {
             received.install(
                     engine,
@@ -178,9 +193,8 @@ public final class SnapshotTransfer {
                                     },
                                     keys));
         }
-        installing = false;
         onInstalled.run();
-        received.removeUpTo(snapshot.index());
+        applied(snapshot.index());
         log("applied snapshot", before, snapshot);
     }
 

@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Files of the snapshots that leaders have sent to this member. A file is removed when its snapshot is installed.
+ * Files of the snapshots that leaders have sent to this member. A file is removed once the member has applied its
+ * index, by installing the snapshot or otherwise.
  *
  * <pre>
  * member/snap/tmp0000000000001f40-38.part        being received; discarded after a crash
@@ -451,6 +452,7 @@ public final class ReceivedSnapshots implements AutoCloseable {
                     remove(file);
                 }
             }
+            latest.updateAndGet(indexed -> indexed != null && Files.exists(indexed.rows) ? indexed : null);
         } catch (IOException e) {
             LOG.atWarn().setCause(e).log("failed to remove received snapshots");
         }

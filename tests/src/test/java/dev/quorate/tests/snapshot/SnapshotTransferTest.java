@@ -22,6 +22,7 @@ import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.raft.spi.StateSnapshot;
@@ -639,6 +640,31 @@ class SnapshotTransferTest {
             assertThat(files()).isEmpty();
             assertThat(target.machine.appliedIndex()).isZero();
             assertThat(targetEngine.get(Buckets.META, Buckets.CONSISTENT_INDEX)).isNull();
+        }
+    }
+
+    /** Raft ignores a snapshot of an earlier term, and one whose entries the log has. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deletesAnIgnoredSnapshotOnceItsIndexIsApplied(boolean asRows) throws IOException {
+        CommittedLog history = history(1);
+        try (StorageEngine sourceEngine = TestMember.open("memory", work.resolve("source"));
+                StorageEngine targetEngine = TestMember.open("memory", work.resolve("target"));
+                TestMember source = new TestMember(sourceEngine, received(), 1);
+                TestMember target = new TestMember(targetEngine, received(), 2)) {
+            List<Entry> entries = history.from(1);
+            source.apply(entries, 50);
+            Snapshot early = asRows ? source.sendRowsTo(target) : source.sendSnapshotTo(target);
+
+            target.apply(entries.subList(0, entries.size() - 1), 50);
+            assertThat(files()).as("Raft may still install it").hasSize(1);
+
+            target.apply(history.from(early.index()), 50);
+            assertThat(files()).isEmpty();
+
+            Snapshot late = asRows ? source.sendRowsTo(target) : source.sendSnapshotTo(target);
+            assertThat(late.index()).isEqualTo(target.machine.appliedIndex());
+            assertThat(files()).isEmpty();
         }
     }
 
