@@ -7,6 +7,7 @@ import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.MessageBytes;
 import dev.quorate.raft.spi.SnapshotMark;
@@ -32,6 +33,9 @@ final class WalReader {
 
     /** The fields before the data of a record end within this number of bytes. */
     private static final int HEADER_BYTES = 32;
+
+    /** A larger number is a member id, and not a term. */
+    private static final int TERM_BITS = 40;
 
     private static final long MARK =
             ByteBuffer.wrap(RecordBuffer.MARK).order(ByteOrder.LITTLE_ENDIAN).getLong();
@@ -110,8 +114,8 @@ final class WalReader {
 
     private void readRecords(FileWindow file, boolean last) throws IOException {
         String error = "zeroes instead of a record";
-        boolean interrupted = true; // whether a crash during a write explains the error
         boolean garbled = true; // false if bytes are missing, or if the record is intact and not understood
+        long claimedEnd = 0; // of the invalid record; 0 if its frame is zero
         while (validEnd + 8 <= file.size() && file.littleEndian(validEnd) != 0) {
             long head = file.littleEndian(validEnd);
             long length = head & 0x00FF_FFFF_FFFF_FFFFL;
@@ -129,7 +133,8 @@ final class WalReader {
             }
             if (problem != null) {
                 error = problem;
-                interrupted = end > file.size() || hasZeroSector(file, end);
+                boolean plausible = isLength(file, start, length) || file.isZero(start + HEADER_BYTES, file.size());
+                claimedEnd = plausible ? end : Math.min(end, start + HEADER_BYTES);
                 garbled = end <= file.size() && !crcMatched;
                 break;
             }
@@ -139,7 +144,7 @@ final class WalReader {
             }
         }
         dataEnd = file.dataEnd(validEnd);
-        if (dataEnd > validEnd && (!last || !interrupted || laterBatchFollows(file))) {
+        if (dataEnd > validEnd && (!last || !isInterrupted(file, claimedEnd) || laterBatchFollows(file))) {
             boolean knownFormat = validEnd > 0 || laterBatchFollows(file);
             boolean proven = garbled && knownFormat && validEnd + 8 <= file.size();
             throw new WalDamagedException(name, validEnd, error, proven ? new ChecksumException(error, null) : null);
@@ -218,6 +223,10 @@ final class WalReader {
         return null;
     }
 
+    /**
+     * The CRC does not cover the type, and one bit turns an entry (type, term, index, data) into a hard state (term,
+     * vote, commit index), or the reverse. Only their values tell them apart.
+     */
     private @Nullable String readContent(int type, Bytes content) {
         switch (type) {
             case RecordBuffer.TYPE_METADATA -> {
@@ -228,10 +237,19 @@ final class WalReader {
             }
             case RecordBuffer.TYPE_ENTRY -> {
                 Entry entry = MessageBytes.readEntry(new ProtoReader(content));
+                if (entry.type() != EntryType.NORMAL && entry.data().isEmpty() && entry.term() >>> TERM_BITS != 0) {
+                    return "a hard state has the type of an entry";
+                }
                 lastIndex = entry.index();
                 onEntry.visit(entry, validEnd, crcBefore);
             }
-            case RecordBuffer.TYPE_STATE -> state = hardState(content);
+            case RecordBuffer.TYPE_STATE -> {
+                HardState next = hardState(content);
+                if (next.term() == 0 && next.vote() != 0) {
+                    return "an entry has the type of a hard state";
+                }
+                state = next;
+            }
             case RecordBuffer.TYPE_SNAPSHOT -> {
                 SnapshotMark mark = snapshot(content);
                 snapshots.add(mark);
@@ -251,7 +269,7 @@ final class WalReader {
             if (reader.field() <= 3) {
                 fields[reader.field()] = reader.varint();
             } else {
-                reader.skip();
+                throw new MalformedProtoException("an entry has the type of a hard state");
             }
         }
         return new HardState(fields[1], fields[2], fields[3]);
@@ -273,8 +291,15 @@ final class WalReader {
         return new SnapshotMark(index, term, confState);
     }
 
-    /** Returns whether a sector of the invalid record is still zero, as in a batch that a crash has interrupted. */
-    private boolean hasZeroSector(FileWindow file, long end) throws IOException {
+    /**
+     * Returns whether a crash during a write explains the invalid record: it exceeds the file, or one of its sectors is
+     * still zero. The frame alone does not decide how far it reaches, since a damaged length may extend to any zeroes.
+     */
+    private boolean isInterrupted(FileWindow file, long claimedEnd) throws IOException {
+        long end = claimedEnd == 0 ? validEnd + 16 : claimedEnd;
+        if (end > file.size()) {
+            return true;
+        }
         for (long sector = validEnd - validEnd % SECTOR; sector < end; sector += SECTOR) {
             if (file.isZero(Math.max(sector, validEnd), Math.min(sector + SECTOR, end))) {
                 return true;

@@ -29,6 +29,15 @@ class WalFuzzTest {
 
     private static final int DAMAGES_OF_ONE_LOG = 20;
 
+    private static final WalOptions OPTIONS = new WalOptions(
+            Path.of("wal"),
+            Path.of("snap"),
+            SEGMENT_BYTES,
+            WalOptions.Retention.ALL,
+            true,
+            () -> Bytes.EMPTY,
+            Wal.Observer.NONE);
+
     private final List<Entry> written = new ArrayList<>();
     private final List<Long> batchEnds = new ArrayList<>(); // last index of each batch
 
@@ -42,6 +51,36 @@ class WalFuzzTest {
     void returnsCorrectContentsOrFails() {
         TestSeed.forEach(
                 (DAMAGES + DAMAGES_OF_ONE_LOG - 1) / DAMAGES_OF_ONE_LOG, seed -> damageOneLog(new Random(seed)));
+    }
+
+    /** A damaged length can reach the zeroes that pad the batch, and no CRC covers the type of a record. */
+    @Test
+    void takesNoFlippedBitInTheLastBatchForATornWrite() throws IOException {
+        CrashingDisk disk = new CrashingDisk(TestSeed.random(), true);
+        disk.loseAtWrite(Integer.MAX_VALUE);
+        List<Entry> entries = List.of(
+                new Entry(2, 1, EntryType.NORMAL, Bytes.EMPTY),
+                new Entry(2, 2, EntryType.NORMAL, Bytes.utf8("x".repeat(14))), // one bit is set in its frame
+                new Entry(2, 3, EntryType.NORMAL, Bytes.utf8("value")));
+        HardState state = new HardState(2, 0x8e9e05c52164694dL, 3);
+        try (Wal wal = Wal.create(OPTIONS, disk, disk, 1, 2)) {
+            wal.append(entries, state);
+        }
+        String name = new WalSegment(0, 0).name();
+        byte[] whole = disk.read(name);
+        for (int bit = 0; bit < 8 * 200; bit++) {
+            byte[] changed = whole.clone();
+            changed[LogFiles.ALIGNMENT + bit / 8] ^= (byte) (1 << (bit % 8));
+            disk.write(name, changed);
+            WalContent content;
+            try {
+                content = WalScan.read(disk, 0, 0).orElseThrow();
+            } catch (WalDamagedException e) {
+                continue;
+            }
+            assertThat(content.entries()).as("bit %d", bit).isEqualTo(entries);
+            assertThat(content.state()).as("bit %d", bit).isEqualTo(state);
+        }
     }
 
     private void damageOneLog(Random random) throws IOException {
@@ -102,18 +141,10 @@ class WalFuzzTest {
     private long write(Random random, CrashingDisk disk) {
         written.clear();
         batchEnds.clear();
-        WalOptions options = new WalOptions(
-                Path.of("wal"),
-                Path.of("snap"),
-                SEGMENT_BYTES,
-                WalOptions.Retention.ALL,
-                true,
-                () -> Bytes.EMPTY,
-                Wal.Observer.NONE);
         long snapshot = 0;
         CrashingDisk snapshots = new CrashingDisk(random, true);
         snapshots.loseAtWrite(Integer.MAX_VALUE);
-        try (Wal wal = Wal.create(options, disk, snapshots, 1, 2)) {
+        try (Wal wal = Wal.create(OPTIONS, disk, snapshots, 1, 2)) {
             for (int batch = 1 + random.nextInt(20); batch > 0; batch--) {
                 List<Entry> entries = new ArrayList<>();
                 for (int i = random.nextInt(5); i >= 0; i--) {
