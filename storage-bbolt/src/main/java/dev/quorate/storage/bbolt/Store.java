@@ -49,6 +49,7 @@ final class Store implements PageSource, AutoCloseable {
     private final Deque<Version> versions = new ArrayDeque<>(); // oldest first; the last one is current
     private final CompletableFuture<FreePages> freePages;
     private final int pageBytes;
+    private final long openedTransaction;
     private volatile Path path; // for messages
     private long fileBytes;
     private Bytes stamp = Bytes.EMPTY;
@@ -64,6 +65,7 @@ final class Store implements PageSource, AutoCloseable {
         this.fileBytes = file.length();
         Meta meta = Meta.newest(new Opening(), fileBytes);
         this.pageBytes = meta.pageBytes();
+        this.openedTransaction = meta.transaction();
         byte[] metaPage = metaPage(meta);
         if (PageChecksum.matches(metaPage)) {
             stamp = Bytes.copyOf(metaPage, STAMP_AT + 1, metaPage[STAMP_AT] & 0xFF);
@@ -445,8 +447,14 @@ final class Store implements PageSource, AutoCloseable {
         return new StorageException("cannot " + what + " the store " + path + ": " + FailureText.of(cause), cause);
     }
 
-    /** Removes the unused space at the end of the file. */
+    /**
+     * Removes the unused space at the end of the file, unless nothing was committed since it was opened. If the newest
+     * meta page is damaged, its version may lie in that space.
+     */
     void trim() {
+        if (current().meta().transaction() == openedTransaction) {
+            return;
+        }
         try {
             file.resize(current().meta().pages() * pageBytes);
         } catch (IOException e) {

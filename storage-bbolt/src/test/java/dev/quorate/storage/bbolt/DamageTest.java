@@ -9,7 +9,10 @@ import dev.quorate.api.mutation.Mutations;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
+import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.ChecksumException;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.WriteBatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +90,28 @@ class DamageTest {
                     .hasMessageContaining("is damaged: neither page 0 nor page 1")
                     .matches(ChecksumException::isIn);
         }
+    }
+
+    @Test
+    void keepsTheNewestVersionWhileItsMetaPageIsDamaged() throws IOException {
+        Bucket bucket = new Bucket("key", 1);
+        try (StorageEngine engine = new BboltEngineProvider().open(folder, List.of(bucket))) {
+            engine.write(new WriteBatch().put(bucket, Bytes.utf8("row"), Bytes.wrap(new byte[10 * PAGE])), 1);
+        }
+        byte[] damaged = Files.readAllBytes(folder.resolve("db"));
+        damaged[Layout.PAGE_HEADER_BYTES + 56 + (int) (newestTransaction(damaged) % 2) * PAGE] ^= 1;
+        Path file = Files.write(folder.resolve("db"), damaged);
+
+        try (StorageEngine engine = new BboltEngineProvider().open(folder, List.of(bucket))) {
+            assertThat(engine.durableMark()).isZero();
+        }
+
+        assertThat(file).hasBinaryContent(damaged);
+    }
+
+    private static long newestTransaction(byte[] file) {
+        int at = Layout.PAGE_HEADER_BYTES + 48;
+        return Math.max(Layout.readLong(file, at), Layout.readLong(file, PAGE + at));
     }
 
     private void refuses(String message) throws IOException {
