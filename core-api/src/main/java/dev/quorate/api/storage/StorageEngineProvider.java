@@ -5,6 +5,7 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.apiguardian.api.API;
 
 /** Factory of one kind of {@link StorageEngine}. Found by {@link java.util.ServiceLoader} and selected by name. */
@@ -81,5 +82,17 @@ public interface StorageEngineProvider {
      */
     default StorageEngine openReadOnly(Path directory, List<Bucket> buckets) {
         return open(directory, buckets);
+    }
+
+    /**
+     * Opens a store like {@link #openReadOnly}, for a few reads before {@link #open}. An engine needs this if
+     * {@code open} deletes data that its metadata does not list: it cannot tell a crash from metadata that has lost its
+     * end, but the caller can, by the Raft log.
+     *
+     * @return empty if there is no store, or if opening and closing it discards nothing
+     */
+    @API(status = API.Status.INTERNAL)
+    default Optional<StorageEngine> preview(Path directory, List<Bucket> buckets) {
+        return Optional.empty();
     }
 }

@@ -13,7 +13,8 @@ import java.util.zip.CRC32C;
  * type of a record before it checks the checksum; a single flipped bit can then cause an infinite loop.
  *
  * <p>The file consists of blocks of 32 KiB. Records do not cross blocks: masked CRC-32C, length, type, content; all
- * numbers are little-endian. An incomplete last record is accepted, since a crash can leave one; RocksDB handles it.
+ * numbers are little-endian. An incomplete last record is accepted, since a crash can leave one. RocksDB ignores it,
+ * and deletes the tables that the earlier records do not list. So a damaged length must not pass for such a record.
  */
 final class Manifest {
     private static final int BLOCK = 32 * 1024;
@@ -33,20 +34,38 @@ final class Manifest {
             byte[] block = file.readNBytes(BLOCK);
             ByteBuffer bytes = ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN);
             for (int at = 0; at + HEADER <= block.length; ) {
-                int length = Short.toUnsignedInt(bytes.getShort(at + 4));
-                int type = block[at + 6];
-                int end = at + HEADER + length;
-                if (start + end > size || (type == 0 && onlyZeros(block, at, file))) {
+                int end = at + HEADER + bytes.getChar(at + 4);
+                if (block[at + 6] == 0 && onlyZeros(block, at, file)) {
                     return -1;
                 }
-                boolean known = type > 0 && type <= LAST_TYPE;
-                if (!known || end > block.length || bytes.getInt(at) != checksum(block, at + 6, length + 1)) {
-                    return known && start + end == size ? -1 : start + at;
+                if (!isIntact(bytes, at, end)) {
+                    return start + end > size && isTorn(bytes, at, end) ? -1 : start + at;
                 }
                 at = end;
             }
         }
         return -1;
+    }
+
+    private static boolean isIntact(ByteBuffer block, int at, int end) {
+        int type = block.get(at + 6);
+        return type > 0
+                && type <= LAST_TYPE
+                && end <= block.limit()
+                && block.getInt(at) == checksum(block.array(), at + 6, end - at - 6);
+    }
+
+    /**
+     * Returns whether a crash explains a record that exceeds the file. It does not if the record would cross its block,
+     * if it is intact up to the end of the file, or if an intact record follows.
+     */
+    private static boolean isTorn(ByteBuffer block, int at, int end) {
+        for (int next = at + HEADER; next + HEADER <= block.limit(); next++) {
+            if (isIntact(block, next, next + HEADER + block.getChar(next + 4))) {
+                return false;
+            }
+        }
+        return end <= BLOCK && !isIntact(block, at, block.limit());
     }
 
     /** Returns whether the rest of a block and all later blocks are zero. */

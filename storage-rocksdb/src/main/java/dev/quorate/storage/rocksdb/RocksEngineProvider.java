@@ -10,9 +10,11 @@ import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.storage.rocksdb.RocksEngine.Access;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.apiguardian.api.API;
 import org.rocksdb.RocksDB;
 
@@ -56,7 +58,7 @@ public final class RocksEngineProvider implements StorageEngineProvider {
         return RocksEngine.open(
                 directory,
                 buckets,
-                false,
+                Access.WRITE,
                 context.clock(),
                 context.metrics(),
                 context.memory().heapBytes());
@@ -64,9 +66,21 @@ public final class RocksEngineProvider implements StorageEngineProvider {
 
     @Override
     public StorageEngine openReadOnly(Path directory, List<Bucket> buckets) {
+        return read(directory, buckets, Access.READ);
+    }
+
+    @Override
+    @API(status = API.Status.INTERNAL)
+    public Optional<StorageEngine> preview(Path directory, List<Bucket> buckets) {
+        return Files.exists(directory.resolve("CURRENT"))
+                ? Optional.of(read(directory, buckets, Access.PREVIEW))
+                : Optional.empty();
+    }
+
+    private static StorageEngine read(Path directory, List<Bucket> buckets, Access access) {
         load();
         return RocksEngine.open(
-                directory, buckets, true, EngineContext.STOPPED_CLOCK, Metrics.NONE, JvmMemory.heapBytes());
+                directory, buckets, access, EngineContext.STOPPED_CLOCK, Metrics.NONE, JvmMemory.heapBytes());
     }
 
     private static void load() {

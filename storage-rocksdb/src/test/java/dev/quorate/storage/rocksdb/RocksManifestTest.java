@@ -78,33 +78,39 @@ final class RocksManifestTest {
             for (int bit = 0; bit < 8; bit++) {
                 byte[] changed = whole.clone();
                 changed[record + 6] ^= (byte) (1 << bit);
-                int last = records.get(records.size() - 1);
-                boolean torn = record == last && changed[record + 6] > 0 && changed[record + 6] <= 4;
                 assertThat(damagedAt(changed))
                         .as("bit %d of the record at %d", bit, record)
-                        .isEqualTo(torn ? -1 : record);
+                        .isEqualTo(record);
                 Files.write(manifest, changed);
-                if (!torn) {
-                    assertThatThrownBy(this::open)
-                            .isInstanceOf(StorageException.class)
-                            .hasMessageContaining(manifest.getFileName() + " is damaged at byte " + record)
-                            .matches(ChecksumException::isIn);
-                }
+                assertThatThrownBy(this::open)
+                        .isInstanceOf(StorageException.class)
+                        .hasMessageContaining(manifest.getFileName() + " is damaged at byte " + record)
+                        .matches(ChecksumException::isIn);
             }
         }
     }
 
     @Test
-    void refusesChangedBytesBeforeTheLastRecord() throws IOException {
-        int last = records.get(records.size() - 1);
-        for (int i = 0; i < last; i++) {
+    void refusesEachFlippedBit() throws IOException {
+        for (int bit = 0; bit < 8 * whole.length; bit++) {
             byte[] changed = whole.clone();
-            changed[i] ^= 16;
-            boolean length = records.contains(i - 4) || records.contains(i - 5);
-            if (!length) { // a changed length could make the record exceed the file, like one that was cut off by a
-                // crash
-                assertThat(damagedAt(changed)).as("byte %d", i).isNotNegative();
-            }
+            changed[bit / 8] ^= (byte) (1 << (bit % 8));
+            assertThat(damagedAt(changed))
+                    .as("bit %d of byte %d", bit % 8, bit / 8)
+                    .isNotNegative();
+        }
+    }
+
+    @Test
+    void previewsAnEarlierStateWithoutDeletingTheLaterTables() throws IOException {
+        Files.write(manifest, Arrays.copyOf(whole, whole.length * 2 / 3));
+        try (StorageEngine preview =
+                new RocksEngineProvider().preview(directory, List.of(BUCKET)).orElseThrow()) {
+            assertThat(preview.durableMark()).isLessThan(3);
+        }
+        Files.write(manifest, whole);
+        try (StorageEngine engine = open()) {
+            assertThat(engine.get(BUCKET, Bytes.utf8("key3"))).isEqualTo(Bytes.utf8("value"));
         }
     }
 
