@@ -108,7 +108,7 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     public @Nullable Bytes read() {
         Path file = member.resolve(RECORD);
         try {
-            return Files.notExists(file) ? null : Bytes.wrap(Files.readAllBytes(file));
+            return Files.notExists(file) ? null : RecordFile.read(file);
         } catch (IOException e) {
             throw failure("read", e);
         }
@@ -117,7 +117,7 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     @Override
     public void write(Bytes record) {
         try {
-            DurableFiles.write(member.resolve(RECORD), record.toArray());
+            RecordFile.write(member.resolve(RECORD), record);
         } catch (IOException e) {
             throw failure("write to", e);
         }
@@ -183,7 +183,7 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
                 }
                 wal.append(next.entries(), next.state());
             }
-            DurableFiles.write(made.resolve(RECORD), record.toArray());
+            RecordFile.write(made.resolve(RECORD), record);
             RecoveredLog.commit(member);
         } catch (IOException e) {
             throw failure("write to", e);
@@ -196,10 +196,10 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     public static void recordFork(Path data, SurvivorLog log, long index) {
         Path file = data.resolve("member").resolve(RECORD);
         try {
-            Instance stored = Files.exists(file) ? Instance.tryDecode(Bytes.wrap(Files.readAllBytes(file))) : null;
+            Instance stored = Files.exists(file) ? Instance.tryDecode(RecordFile.read(file)) : null;
             if (stored != null) {
                 History forked = stored.history().forkedAt(log, index, stored.clusterId());
-                DurableFiles.write(file, stored.with(forked).encode().toArray());
+                RecordFile.write(file, stored.with(forked).encode());
             }
         } catch (IOException e) {
             throw new AutopilotException("cannot record force-new-cluster in " + file + ": " + FailureText.of(e));
@@ -286,7 +286,7 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
         String name = Long.toHexString(Instance.decode(record).id());
         refuseMounts(removed, retained, copy);
         try {
-            DurableFiles.write(copy.resolve(RECORD), record.toArray());
+            RecordFile.write(copy.resolve(RECORD), record);
             RecoverFiles.copy(member, copy);
             close();
             if (holdsData()) {
@@ -318,7 +318,7 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
         SortedMap<String, Bytes> records = new TreeMap<>();
         try {
             for (Path copy : copiesIn(data)) {
-                records.put(copy.toString(), Bytes.wrap(Files.readAllBytes(copy.resolve(RECORD))));
+                records.put(copy.toString(), RecordFile.read(copy.resolve(RECORD)));
             }
             return records;
         } catch (IOException e) {
