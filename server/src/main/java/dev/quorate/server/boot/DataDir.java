@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
+import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
 import dev.quorate.mvcc.IndexFile;
+import dev.quorate.raft.log.WalContent;
+import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.backup.HistoryFile;
 import dev.quorate.server.config.StorageConfig;
@@ -16,6 +19,7 @@ import dev.quorate.server.datadir.KeyIndexFile;
 import dev.quorate.server.datadir.MemberReplacement;
 import dev.quorate.server.datadir.RecoveredLog;
 import dev.quorate.server.datadir.StoreFolders;
+import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -127,7 +131,7 @@ public final class DataDir implements AutoCloseable {
                     : "";
             String action = mode == Mode.READ ? "read" : "write to";
             throw new BootException("cannot " + action + " data dir " + data + ": " + FailureText.of(e) + remedy, e);
-        } catch (BootException e) {
+        } catch (RuntimeException e) {
             close();
             throw e;
         }
@@ -201,6 +205,28 @@ public final class DataDir implements AutoCloseable {
     /** Returns whether {@link #wal} contains a log. */
     public boolean hasLog() {
         return newestLogFile(wal).isPresent();
+    }
+
+    /**
+     * Checks that the log continues a store with an applied index. Changes nothing.
+     *
+     * @throws WalDamagedException if the log ends before the store
+     * @throws StorageException if the store ends before the log begins, and no received snapshot fills the gap
+     */
+    public void requireContinuation(WalContent log, long applied) {
+        log.requireEntry(applied);
+        long start = log.snapshot().index();
+        try {
+            if (applied < start) {
+                ReceivedSnapshots.in(snap(), null).find(start);
+            }
+        } catch (SnapshotException e) {
+            throw new StorageException(
+                    "the log starts at the snapshot with index " + start + ", but storage has applied index " + applied
+                            + ": " + FailureText.of(e) + ". Either that file is lost, or the store is corrupt. "
+                            + WalDamagedException.REMEDY,
+                    null);
+        }
     }
 
     /** Returns whether {@link #rememberLog} was ever called. A store that was never flushed does not show that. */

@@ -61,7 +61,8 @@ record StoredMember(
     private static final Logger LOG = Logs.of(StoredMember.class);
 
     /**
-     * Opens the storage. A member without a log contacts the other members before it writes anything.
+     * Opens the storage. A member without a log contacts the other members before it writes anything. A store is
+     * changed only after it has been checked against the log.
      *
      * @param cluster finds the cluster of a member without a log
      * @param parts owner of the opened resources
@@ -84,14 +85,18 @@ record StoredMember(
             ClusterBootstrap bootstrap = DataDir.holdsLog(config.storage()) ? null : cluster.get();
             DataDir dataDir =
                     parts.own(DataDir.open(directory, config.storage().walDir().orElse(null)));
-            StorageEngine engine = parts.own(provider.open(dataDir.store(provider.name()), Buckets.ALL, context));
+            Path folder = dataDir.store(provider.name());
+            long keptBytes = logLimits(config, context.memory()).catchUpBytesMax();
+            WalContent content;
+            try (StorageEngine preview = provider.preview(folder, Buckets.ALL).orElse(null)) {
+                content = preview == null ? null : readLog(dataDir, preview, keptBytes);
+            }
+            StorageEngine engine = parts.own(provider.open(folder, Buckets.ALL, context));
             v2.checkIfUnversioned(engine);
+            if (content == null) {
+                content = readLog(dataDir, engine, keptBytes);
+            }
             maybeDefragment(engine, config.maintenance().defragmentationBytes());
-            WalContent content = Wal.read(
-                            dataDir.wal(),
-                            StoreReplacement.storedIndex(engine),
-                            logLimits(config, context.memory()).catchUpBytesMax())
-                    .orElse(null);
             boolean resumes = config.cluster().autopilot().enabled() && content != null && isBlank(content);
             if (resumes || (content == null && bootstrap == null)) { // the WAL files are empty
                 bootstrap = cluster.get();
@@ -108,6 +113,15 @@ record StoredMember(
         }
         ClusterBootstrap bootstrap = cluster.get();
         return new StoredMember(config, parts.own(provider.open(directory, Buckets.ALL)), null, null, bootstrap);
+    }
+
+    private static @Nullable WalContent readLog(DataDir dataDir, StorageEngine store, long keptBytes) {
+        long applied = StoreReplacement.storedIndex(store);
+        WalContent log = Wal.read(dataDir.wal(), applied, keptBytes).orElse(null);
+        if (log != null) {
+            dataDir.requireContinuation(log, applied);
+        }
+        return log;
     }
 
     static LogLimits logLimits(MemberConfig config, MemoryBudget memory) {

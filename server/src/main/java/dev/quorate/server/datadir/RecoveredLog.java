@@ -2,6 +2,8 @@
 package dev.quorate.server.datadir;
 
 import dev.quorate.files.DurableFiles;
+import dev.quorate.raft.log.Wal;
+import dev.quorate.raft.log.WalDamagedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +74,9 @@ public final class RecoveredLog {
     }
 
     private static void replaceSegments(Path source, Path target) throws IOException {
+        if (Wal.read(source, Long.MAX_VALUE, 0).isEmpty()) {
+            throw new WalDamagedException(source.toString(), 0, "the log of the forced recovery is missing");
+        }
         DurableFiles.createPrivateDirectories(target);
         for (String name : segments(target)) {
             Files.delete(target.resolve(name));

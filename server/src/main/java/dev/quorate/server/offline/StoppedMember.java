@@ -45,7 +45,22 @@ public final class StoppedMember implements AutoCloseable {
         this.owner = owner;
         this.provider = StorageEngines.named(engineName);
         this.folder = folder;
+        if (owner != null) {
+            checkBeforeWriting(dataDir, provider, folder);
+        }
         this.engine = owner == null ? provider.openReadOnly(folder, Buckets.ALL) : provider.open(folder, Buckets.ALL);
+    }
+
+    /** See {@link StorageEngineProvider#preview}. */
+    private static void checkBeforeWriting(DataDir dataDir, StorageEngineProvider provider, Path folder) {
+        try (StorageEngine preview = provider.preview(folder, Buckets.ALL).orElse(null)) {
+            if (preview != null) {
+                Wal.read(dataDir.wal(), Long.MAX_VALUE, 0)
+                        .ifPresent(log -> dataDir.requireContinuation(log, StoreReplacement.storedIndex(preview)));
+            }
+        } catch (WalDamagedException e) {
+            throw new StorageException(FailureText.of(e), e);
+        }
     }
 
     /**
@@ -156,6 +171,7 @@ public final class StoppedMember implements AutoCloseable {
     @API(status = API.Status.INTERNAL)
     public void checkLog(Consumer<String> warnings) {
         WalContent log = readLog();
+        dataDir.requireContinuation(log, appliedIndex());
         log.tornTail().or(log::missingSuccessor).ifPresent(warnings);
     }
 

@@ -397,7 +397,8 @@ public final class ReceivedSnapshots implements AutoCloseable {
         }
     }
 
-    private Path find(long index) {
+    /** Returns the file of a received snapshot. Throws {@link SnapshotException} if there is none. */
+    public Path find(long index) {
         try {
             Path file = path(index);
             return Files.exists(file)
