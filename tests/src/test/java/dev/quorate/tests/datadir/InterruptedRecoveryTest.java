@@ -2,6 +2,7 @@
 package dev.quorate.tests.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
@@ -122,5 +123,34 @@ class InterruptedRecoveryTest {
 
         assertThat(Wal.read(disk).orElseThrow().entries()).contains(UNCOMMITTED);
         assertThat(root.resolve("member/recovered")).doesNotExist();
+    }
+
+    @Test
+    void keepsTheOldLogIfTheNewOneIsMissing() throws IOException {
+        createOldLog();
+        Files.createDirectories(root.resolve("member/recovered/wal"));
+
+        assertThatThrownBy(() -> DataDir.open(root, null)).hasMessageContaining("forced recovery is missing");
+
+        assertThat(log(root).entries()).contains(UNCOMMITTED);
+        DataDir.openReadOnly(root, null).close(); // the locks are released
+    }
+
+    @Test
+    void acceptsNoOtherRecordAfterAFlippedBit() throws IOException {
+        try (InstanceFolder folder = InstanceFolderTest.open(root)) {
+            folder.write(record(OLD));
+            Path file = root.resolve("member/autopilot");
+            byte[] whole = Files.readAllBytes(file);
+            assertThat(Instance.decode(Bytes.wrap(whole))).isEqualTo(Instance.decode(record(OLD))); // as 0.0.6 reads it
+            for (int bit = 0; bit < 8 * whole.length; bit++) {
+                byte[] changed = whole.clone();
+                changed[bit / 8] ^= (byte) (1 << (bit % 8));
+                Files.write(file, changed);
+                assertThat(Instance.tryDecode(Objects.requireNonNull(folder.read())))
+                        .as("bit %d", bit)
+                        .isIn(null, Instance.decode(record(OLD)));
+            }
+        }
     }
 }
