@@ -46,20 +46,22 @@ public final class StoppedMember implements AutoCloseable {
         this.provider = StorageEngines.named(engineName);
         this.folder = folder;
         if (owner != null) {
-            checkBeforeWriting(dataDir, provider, folder);
+            provider.preview(folder, Buckets.ALL).ifPresent(preview -> {
+                try (preview) {
+                    requireContinuation(dataDir, preview);
+                }
+            });
         }
         this.engine = owner == null ? provider.openReadOnly(folder, Buckets.ALL) : provider.open(folder, Buckets.ALL);
     }
 
-    /** See {@link StorageEngineProvider#preview}. */
-    private static void checkBeforeWriting(DataDir dataDir, StorageEngineProvider provider, Path folder) {
-        try (StorageEngine preview = provider.preview(folder, Buckets.ALL).orElse(null)) {
-            if (preview != null) {
-                Wal.read(dataDir.wal(), Long.MAX_VALUE, 0)
-                        .ifPresent(log -> dataDir.requireContinuation(log, StoreReplacement.storedIndex(preview)));
-            }
+    /** Throws {@link StorageException} if the store ends before the log begins, and so has lost data. */
+    static void requireContinuation(DataDir dataDir, StorageEngine store) {
+        try {
+            Wal.read(dataDir.wal(), Long.MAX_VALUE, 0)
+                    .ifPresent(log -> dataDir.requireContinuation(log, StoreReplacement.storedIndex(store)));
         } catch (WalDamagedException e) {
-            throw new StorageException(FailureText.of(e), e);
+            return; // the store is then all that is left, and the commands are needed to save it
         }
     }
 

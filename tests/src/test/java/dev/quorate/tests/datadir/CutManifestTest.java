@@ -2,7 +2,7 @@
 package dev.quorate.tests.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
@@ -45,8 +45,9 @@ class CutManifestTest {
                 () -> StoppedStates.start(config).close(),
                 () -> StoppedMember.open(data).close(),
                 () -> StoreConversion.run(data, null, "", "h2", bytes -> {}))) {
-            assertThatThrownBy(use).hasMessageContaining("the store is corrupt");
+            Throwable refusal = catchThrowable(use);
             assertThat(FileTree.read(data)).isEqualTo(damaged);
+            assertThat(refusal).hasMessageContaining("the store is corrupt");
         }
     }
 }
