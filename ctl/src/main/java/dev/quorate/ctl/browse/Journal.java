@@ -32,7 +32,7 @@ final class Journal {
     private static final byte WRITTEN = 'W';
     private static final byte REJECTED = 'R';
     private static final byte FINISHED = 'F';
-    private static final byte FINISHED_WITH_DOUBTFUL = 'D';
+    private static final byte CLOSED = 'D';
 
     final Direction rollback;
     final Direction undo;
@@ -86,8 +86,8 @@ final class Journal {
                 direction.revisions[first + offset] = revision;
             }
         });
-        direction.finished |= kind == FINISHED || kind == FINISHED_WITH_DOUBTFUL;
-        direction.finishedWithDoubtful |= kind == FINISHED_WITH_DOUBTFUL;
+        direction.finished |= kind == FINISHED || kind == CLOSED;
+        direction.closed |= kind == CLOSED;
     }
 
     /** Returns the number of bytes after the last intact record. */
@@ -106,7 +106,7 @@ final class Journal {
         private final long[] revisions;
         private final int[] unanswered;
         private boolean finished;
-        private boolean finishedWithDoubtful;
+        private boolean closed;
 
         private Direction(int code, int changes) {
             this.code = code;
@@ -128,9 +128,14 @@ final class Journal {
                     || Arrays.stream(unanswered).anyMatch(transactions -> transactions > 0);
         }
 
-        /** Returns whether a run has dealt with every change, and if asked for, also with those in doubt. */
-        boolean isFinished(boolean withDoubtful) {
-            return withDoubtful ? finishedWithDoubtful : finished;
+        /** Returns whether a run has dealt with every change that is not in doubt. */
+        boolean isFinished() {
+            return finished;
+        }
+
+        /** Returns whether a run has finished, and has left no change for {@code --include-doubtful}. */
+        boolean isClosed() {
+            return closed;
         }
 
         void recordSent(List<Change> changes) throws IOException {
@@ -145,8 +150,8 @@ final class Journal {
             append(REJECTED, changes, 0);
         }
 
-        void recordFinished(boolean withDoubtful) throws IOException {
-            append(withDoubtful ? FINISHED_WITH_DOUBTFUL : FINISHED, List.of(), 0);
+        void recordFinished(boolean close) throws IOException {
+            append(close ? CLOSED : FINISHED, List.of(), 0);
         }
 
         private void append(byte kind, List<Change> changes, long revision) throws IOException {

@@ -179,7 +179,7 @@ final class Rollback {
         }
         boolean blind = !exists(found) && !deletions.covers(since);
         boolean inDoubt = unowned || (blind && direction(plan).isInDoubt(change));
-        if (direction(plan).isFinished(false) && !(inDoubt && unchanged)) {
+        if (direction(plan).isFinished() && !(inDoubt && unchanged)) {
             return; // a finished plan is opened again only for its keys in doubt
         }
         if (hasExpired(change.after())) {
@@ -351,7 +351,7 @@ final class Rollback {
         return selected.isEmpty();
     }
 
-    /** Writes the selected changes. */
+    /** Writes the selected changes, and records the end of the run. */
     void apply(Plan plan) throws IOException {
         Progress progress = new Progress(console, "rollback");
         Direction journal = direction(plan);
@@ -376,6 +376,7 @@ final class Rollback {
         });
         write(batch, journal);
         progress.end();
+        journal.recordFinished(withDoubtful || doubtful + unsettled == 0);
     }
 
     /** Writes in one transaction. Repeats it without the keys that have changed, or in halves if it exceeds a limit. */

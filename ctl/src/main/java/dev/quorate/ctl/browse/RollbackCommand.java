@@ -167,7 +167,7 @@ final class RollbackCommand {
         long revision = plan.revision();
         check(plan, Math.max(revision, plan.journal.lastRevision()), current);
         Rollback rollback = new Rollback(session, console, client, current, mode);
-        if (rollback.direction(plan).isFinished(mode.withDoubtful())) {
+        if (rollback.direction(plan).isClosed()) {
             rollback.report();
             console.out()
                     .println((mode.undo() ? "the undo of " : "the rollback of ") + plan.file
@@ -198,7 +198,7 @@ final class RollbackCommand {
                     + current.revision() + ", so it was restored or is another cluster; start a new rollback");
         } else if (mode.undo() && !journal.rollback.mayHaveWritten()) {
             throw failure("the plan " + plan.file + " was never applied, so there is nothing to undo");
-        } else if (!mode.undo() && (journal.undo.mayHaveWritten() || journal.undo.isFinished(false))) {
+        } else if (!mode.undo() && (journal.undo.mayHaveWritten() || journal.undo.isFinished())) {
             throw failure("--undo has run on the plan " + plan.file + "; start a new rollback with another plan file");
         }
     }
@@ -255,7 +255,6 @@ final class RollbackCommand {
         try {
             plan.upgrade();
             rollback.apply(plan);
-            rollback.direction(plan).recordFinished(mode.withDoubtful());
         } catch (EtcdException | IOException e) {
             rollback.report();
             String cause = e instanceof EtcdException call ? ErrorText.of(call) : plan.file + ": " + FailureText.of(e);

@@ -143,7 +143,10 @@ class RollbackOwnershipTest {
             finished = true;
             for (String line : lines) {
                 Program again = attempt(endpoint, line);
-                assertThat(crashed || again.exitCode() == 0).as("%s", events).isTrue();
+                int expected = again.out().contains(" in doubt") ? 1 : 0;
+                assertThat(crashed || again.exitCode() == expected)
+                        .as("%s", events)
+                        .isTrue();
             }
         }
 

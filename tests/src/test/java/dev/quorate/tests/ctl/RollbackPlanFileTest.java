@@ -112,8 +112,7 @@ class RollbackPlanFileTest {
         assertThat(ok("get a/ --prefix")).isEqualTo("a/2\n2\n");
     }
 
-    @Test
-    void leavesTheKeysOfALostResponseUntilTheOperatorIncludesThem() throws IOException {
+    private void rollBackWithALostResponse() throws IOException {
         try (TxnInterceptor port = new TxnInterceptor(
                 member.services(),
                 txn -> member.kv()
@@ -127,10 +126,28 @@ class RollbackPlanFileTest {
                     .contains("incomplete");
         }
         ok("rollback --yes --resume " + plan());
+    }
+
+    @Test
+    void aRollbackThatLeftNoKeyInDoubtStaysFinished() throws IOException {
+        rollBackWithALostResponse();
+        ok("del a/1");
+        ok("put b 1");
+        ok("compact 7");
+
+        assertThat(ok("rollback --yes --include-doubtful --resume " + plan())).contains("already finished");
+        assertThat(ok("get a/ --prefix")).isEqualTo("a/2\n2\n");
+    }
+
+    @Test
+    void leavesTheKeysOfALostResponseUntilTheOperatorIncludesThem() throws IOException {
+        rollBackWithALostResponse();
         ok("put a/2 2");
 
         String error = error("rollback --yes --undo " + plan());
         assertThat(error).contains("skip a/1: the plan does not record", "1 changed by other clients, 1 in doubt");
+        assertThat(ok("rollback --undo " + plan())).contains("skip a/1: the plan does not record");
+        assertThat(error("rollback --yes --undo " + plan())).contains("1 in doubt", "--include-doubtful");
         String remedy = error.split("`", -1)[1].substring("quoratectl ".length());
         assertThat(ok(remedy)).contains("deleted 1;");
         ok("put a/1 1");
