@@ -36,7 +36,7 @@ final class Page {
      * @param pages number of pages in the file
      * @throws RuntimeException if the page is damaged, or neither leaf nor branch; created by the file
      */
-    private static Page readHead(PageSource file, long id, long pages) {
+    static Page readHead(PageSource file, long id, long pages) {
         int pageBytes = file.pageBytes();
         byte[] head = file.read(id * pageBytes, pageBytes);
         Page first = checkHeader(new Page(file, id, head, 0));

@@ -2,6 +2,7 @@
 package dev.quorate.storage.bbolt;
 
 import dev.quorate.api.bytes.Bytes;
+import java.util.BitSet;
 
 /**
  * Finds the pages that a version uses; all others are free. etcd stores no list of free pages either. Reads all
@@ -13,6 +14,9 @@ final class UsedPages {
     private final PageSource file;
     private final long pages;
     private final PageMarks marks;
+    private final BitSet leaves = new BitSet();
+    private final BitSet starts = new BitSet(); // first pages, without their overflow pages
+    private final BitSet ends = new BitSet(); // the page after each leaf
 
     private UsedPages(PageSource file, long pages) {
         this.file = file;
@@ -32,7 +36,14 @@ final class UsedPages {
             used.addPage(meta.freeList(), Layout.FREE_LIST);
         }
         used.addTree(meta.root(), true, 0);
+        used.checkLeavesBeforeFreePages();
         return used.marks;
+    }
+
+    /** If the header of a leaf has lost overflow pages, they count as free, and a commit would overwrite them. */
+    private void checkLeavesBeforeFreePages() {
+        ends.andNot(starts);
+        ends.stream().forEach(free -> Page.readHead(file, leaves.previousSetBit(free - 1), pages));
     }
 
     private void addTree(long id, boolean rootTree, int height) {
@@ -71,6 +82,11 @@ final class UsedPages {
             throw file.damaged(id, "has an invalid header");
         }
         marks.add(id, overflow);
+        starts.set(Math.toIntExact(id));
+        if (flags == Layout.LEAF) {
+            leaves.set((int) id);
+            ends.set(Math.toIntExact(id + overflow + 1));
+        }
         return flags;
     }
 }

@@ -109,6 +109,19 @@ class DamageTest {
         assertThat(file).hasBinaryContent(damaged);
     }
 
+    @Test
+    void takesNoOverflowPageOfADamagedLeafForFree() throws IOException {
+        bytes = Contents.empty()
+                .with("key", Bytes.utf8("row"), Bytes.wrap(new byte[5000]))
+                .file();
+        bytes[3 * PAGE + Layout.OVERFLOW_AT] ^= 1;
+        Files.write(folder.resolve("db"), bytes);
+
+        assertThatThrownBy(
+                        () -> new BboltEngineProvider().open(folder, List.of()).close())
+                .hasMessageContaining("page 3");
+    }
+
     private static long newestTransaction(byte[] file) {
         int at = Layout.PAGE_HEADER_BYTES + 48;
         return Math.max(Layout.readLong(file, at), Layout.readLong(file, PAGE + at));
