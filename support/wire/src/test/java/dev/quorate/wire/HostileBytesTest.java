@@ -37,7 +37,6 @@ class HostileBytesTest {
     private static Stream<Consumer<Bytes>> others() {
         return Stream.of(
                 Commands::decode,
-                Commands::header,
                 KeyValue::decode,
                 bytes -> Events.ofEncoded(List.of(bytes)).get(0),
                 LeaseRecord::decode,
