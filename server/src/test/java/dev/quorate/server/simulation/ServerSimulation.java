@@ -3,6 +3,7 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.api.model.Member;
 import dev.quorate.raft.simulation.Partitions;
+import dev.quorate.raft.simulation.RandomIds;
 import dev.quorate.raft.simulation.SimulatedHost;
 import dev.quorate.raft.simulation.SimulatedNetwork;
 import dev.quorate.raft.simulation.Violation;
@@ -161,7 +162,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
 
     private void found(int count) {
         List<Entry> entries = new ArrayList<>();
-        List<Long> ids = drawIds(count);
+        List<Long> ids = RandomIds.draw(this, count);
         for (long id : ids) {
             String name = "m" + Long.toHexString(id);
             Member founder = new Member(id, name, List.of("http://" + name + ":2380"), List.of(), false);
@@ -174,19 +175,6 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
             member.disk().put(new HardState(1, 0, count), rules);
         }
         List.copyOf(all).forEach(member -> member.start(this, settings, planned == null));
-    }
-
-    /** Draws distinct member IDs. In most clusters, they share their lowest or their highest bits. */
-    private List<Long> drawIds(int count) {
-        long shared = List.of(0L, 0xFFFFL, 0xFFFF_FFFFL, -1L << 16).get(dice(4));
-        long common = random.nextLong() & shared;
-        return random.longs()
-                .map(bits -> (bits & ~shared) | common)
-                .filter(id -> id > 0 || id < -2) // Raft reserves the others
-                .distinct()
-                .limit(count)
-                .boxed()
-                .toList();
     }
 
     List<ServerMember> members() {
