@@ -116,6 +116,8 @@ final class WalReader {
         String error = "zeroes instead of a record";
         boolean garbled = true; // false if bytes are missing, or if the record is intact and not understood
         long claimedEnd = 0; // of the invalid record; 0 if its frame is zero
+        boolean padded = false; // etcd 2 wrote no padding, and later versions may have continued its file
+        boolean maybeTorn = true;
         while (validEnd + 8 <= file.size() && file.littleEndian(validEnd) != 0) {
             long head = file.littleEndian(validEnd);
             long length = head & 0x00FF_FFFF_FFFF_FFFFL;
@@ -123,11 +125,15 @@ final class WalReader {
             long end = start + length + (head < 0 ? (head >>> 56) & 7 : 0);
             String problem;
             crcMatched = false;
+            padded |= head < 0;
+            boolean misaligned = padded && (end - start) % 8 != 0;
             if ((length > FileWindow.BYTES || end > file.size()) && !isLength(file, start, length)) {
                 problem = "a record has the invalid length " + length;
                 end = start + HEADER_BYTES;
             } else if (end > file.size()) {
                 problem = "a record of " + length + " bytes exceeds the file";
+            } else if (misaligned) {
+                problem = "a record of " + length + " bytes has the wrong padding";
             } else {
                 problem = readRecord(file.bytes(start, (int) length));
             }
@@ -136,6 +142,7 @@ final class WalReader {
                 boolean plausible = isLength(file, start, length) || file.isZero(start + HEADER_BYTES, file.size());
                 claimedEnd = plausible ? end : Math.min(end, start + HEADER_BYTES);
                 garbled = end <= file.size() && !crcMatched;
+                maybeTorn = !crcMatched && !misaligned; // a crash tears no frame, which lies within one sector
                 break;
             }
             validEnd = end;
@@ -144,7 +151,8 @@ final class WalReader {
             }
         }
         dataEnd = file.dataEnd(validEnd);
-        if (dataEnd > validEnd && (!last || !isInterrupted(file, claimedEnd) || laterBatchFollows(file))) {
+        if (dataEnd > validEnd
+                && (!last || !maybeTorn || !isInterrupted(file, claimedEnd) || laterBatchFollows(file))) {
             boolean knownFormat = validEnd > 0 || laterBatchFollows(file);
             boolean proven = garbled && knownFormat && validEnd + 8 <= file.size();
             throw new WalDamagedException(name, validEnd, error, proven ? new ChecksumException(error, null) : null);
@@ -237,7 +245,8 @@ final class WalReader {
             }
             case RecordBuffer.TYPE_ENTRY -> {
                 Entry entry = MessageBytes.readEntry(new ProtoReader(content));
-                if (entry.type() != EntryType.NORMAL && entry.data().isEmpty() && entry.term() >>> TERM_BITS != 0) {
+                boolean termIsVote = entry.term() == 0 || entry.term() >>> TERM_BITS != 0;
+                if (entry.type() != EntryType.NORMAL && entry.data().isEmpty() && termIsVote) {
                     return "a hard state has the type of an entry";
                 }
                 lastIndex = entry.index();

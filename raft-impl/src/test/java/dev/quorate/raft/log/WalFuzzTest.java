@@ -56,19 +56,44 @@ class WalFuzzTest {
     /** A damaged length can reach the zeroes that pad the batch, and no CRC covers the type of a record. */
     @Test
     void takesNoFlippedBitInTheLastBatchForATornWrite() throws IOException {
-        CrashingDisk disk = new CrashingDisk(TestSeed.random(), true);
-        disk.loseAtWrite(Integer.MAX_VALUE);
         List<Entry> entries = List.of(
                 new Entry(2, 1, EntryType.NORMAL, Bytes.EMPTY),
                 new Entry(2, 2, EntryType.NORMAL, Bytes.utf8("x".repeat(14))), // one bit is set in its frame
                 new Entry(2, 3, EntryType.NORMAL, Bytes.utf8("value")));
-        HardState state = new HardState(2, 0x8e9e05c52164694dL, 3);
+        flipEachBit(entries, new HardState(2, 0x8e9e05c52164694dL, 3), 0, 200);
+    }
+
+    @Test
+    void takesNoHardStateWithoutAVoteForAnEntry() throws IOException {
+        flipEachBit(List.of(new Entry(1, 1, EntryType.NORMAL, Bytes.utf8("value"))), new HardState(1, 0, 1), 0, 80);
+    }
+
+    /** The padding of the first record ends at a sector boundary, so it looks like the rest of a lost sector. */
+    @Test
+    void takesNoPaddingForALostSector() throws IOException {
+        List<Entry> entries = List.of(
+                new Entry(2, 1, EntryType.NORMAL, Bytes.utf8("x".repeat(481))),
+                new Entry(2, 2, EntryType.NORMAL, Bytes.utf8("value")));
+        flipEachBit(entries, new HardState(2, 0x8e9e05c52164694dL, 2), 0, 8);
+    }
+
+    @Test
+    void takesNoRecordWithACorrectCrcForATornWrite() throws IOException {
+        List<Entry> entries = List.of(new Entry(2, 1, EntryType.NORMAL, Bytes.wrap(new byte[2000])));
+        HardState state = new HardState(2, 0x8e9e05c52164694dL, 1);
+        flipEachBit(entries, state, 9, 10); // the type
+    }
+
+    /** Writes one batch, and flips the bits of some of its bytes. The reader must refuse, or return the whole batch. */
+    private static void flipEachBit(List<Entry> entries, HardState state, int from, int to) throws IOException {
+        CrashingDisk disk = new CrashingDisk(TestSeed.random(), true);
+        disk.loseAtWrite(Integer.MAX_VALUE);
         try (Wal wal = Wal.create(OPTIONS, disk, disk, 1, 2)) {
             wal.append(entries, state);
         }
         String name = new WalSegment(0, 0).name();
         byte[] whole = disk.read(name);
-        for (int bit = 0; bit < 8 * 200; bit++) {
+        for (int bit = 8 * from; bit < 8 * to; bit++) {
             byte[] changed = whole.clone();
             changed[LogFiles.ALIGNMENT + bit / 8] ^= (byte) (1 << (bit % 8));
             disk.write(name, changed);

@@ -34,7 +34,7 @@ class WalReaderTest {
         return Mutations.input(file.array());
     }
 
-    private static void read(String file) throws IOException {
+    private static WalContent read(String file) throws IOException {
         CrashingDisk disk = new CrashingDisk(new Random(1), true);
         disk.loseAtWrite(Integer.MAX_VALUE);
         disk.write(NAME, Mutations.bytes(file));
@@ -45,6 +45,19 @@ class WalReaderTest {
         for (Entry entry : content.entries()) {
             assertThat(entry.index()).isEqualTo(++index);
         }
+        return content;
+    }
+
+    /** Later versions of etcd keep and read such files. */
+    @Test
+    void readsTheUnpaddedFramesOfEtcd2() throws IOException {
+        String padded = file(RECORDS);
+        StringBuilder unpadded = new StringBuilder();
+        for (int at = 0; at < padded.length(); at += 8 + padded.charAt(at) + (padded.charAt(at + 7) & 7)) {
+            unpadded.append(padded, at, at + 7).append('\0').append(padded, at + 8, at + 8 + padded.charAt(at));
+        }
+
+        assertThat(read(unpadded.toString()).lastIndex()).isEqualTo(2);
     }
 
     @Test
