@@ -61,9 +61,13 @@ public final class RecoveredLog {
         Path complete = member.resolve(COMPLETE);
         DurableFiles.deleteTree(member.resolve(WRITING));
         if (Files.exists(complete)) {
+            Path wal = complete.resolve(WAL); // an earlier release may have moved it already
+            if (Files.exists(wal) && Wal.read(wal, Long.MAX_VALUE, 0).isEmpty()) {
+                throw new WalDamagedException(wal.toString(), 0, "the log of the forced recovery is missing");
+            }
             for (String name : StoreFolders.suffixes(complete, "")) {
                 if (name.equals(WAL)) {
-                    replaceSegments(complete.resolve(WAL), member.resolve(WAL));
+                    replaceSegments(wal, member.resolve(WAL));
                 } else {
                     DurableFiles.replace(complete.resolve(name), member.resolve(name));
                 }
@@ -74,9 +78,6 @@ public final class RecoveredLog {
     }
 
     private static void replaceSegments(Path source, Path target) throws IOException {
-        if (Wal.read(source, Long.MAX_VALUE, 0).isEmpty()) {
-            throw new WalDamagedException(source.toString(), 0, "the log of the forced recovery is missing");
-        }
         DurableFiles.createPrivateDirectories(target);
         for (String name : segments(target)) {
             Files.delete(target.resolve(name));

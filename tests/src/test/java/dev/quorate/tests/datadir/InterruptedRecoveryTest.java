@@ -126,13 +126,16 @@ class InterruptedRecoveryTest {
     }
 
     @Test
-    void keepsTheOldLogIfTheNewOneIsMissing() throws IOException {
+    void keepsTheOldLogAndRecordIfTheNewOneIsMissing() throws IOException {
         createOldLog();
         Files.createDirectories(root.resolve("member/recovered/wal"));
+        Files.write(root.resolve("member/recovered/autopilot"), record(NEW).toArray());
+        byte[] oldRecord = Files.readAllBytes(root.resolve("member/autopilot"));
 
         assertThatThrownBy(() -> DataDir.open(root, null)).hasMessageContaining("forced recovery is missing");
 
         assertThat(log(root).entries()).contains(UNCOMMITTED);
+        assertThat(root.resolve("member/autopilot")).hasBinaryContent(oldRecord);
         DataDir.openReadOnly(root, null).close(); // the locks are released
     }
 
