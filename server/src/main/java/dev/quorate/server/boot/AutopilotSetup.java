@@ -175,6 +175,7 @@ final class AutopilotSetup {
                                 new ClusterBootstrap.Identity(0, 0), List.of(), List.of()), // a blank WAL
                         StorageEngines.named(config.storage().engine(), adapters),
                         new EngineContext(config.storage().commits(), clock, Metrics.NONE, memory),
+                        /* starts= */ false,
                         parts);
                 parts.own(stored.receivedSnapshots(
                         adapters.first(SnapshotFormat.class).orElse(null)));

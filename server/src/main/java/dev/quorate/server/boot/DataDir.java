@@ -229,6 +229,14 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
+    /** Checks that a member without a log has never had one. Changes nothing. */
+    void requireNew(long applied) {
+        if (applied > 0 || hadLog()) {
+            throw new BootException("data dir " + data + " holds a store but no log: the log is lost, or --wal-dir is"
+                    + " missing. " + WalDamagedException.REMEDY);
+        }
+    }
+
     /** Returns whether {@link #rememberLog} was ever called. A store that was never flushed does not show that. */
     boolean hadLog() {
         return Files.exists(member.resolve(HAD_LOG));

@@ -14,7 +14,6 @@ import dev.quorate.mvcc.IndexFile;
 import dev.quorate.raft.log.MemoryLog;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
-import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.log.WalSurvey;
 import dev.quorate.raft.node.LogLimits;
@@ -65,8 +64,10 @@ record StoredMember(
      * changed only after it has been checked against the log.
      *
      * @param cluster finds the cluster of a member without a log
+     * @param starts whether the member starts next. If not, a store needs no log: a restore writes the store first
      * @param parts owner of the opened resources
-     * @throws BootException if the directory is in use, belongs to another engine, or contradicts the configuration
+     * @throws BootException if the directory is in use, belongs to another engine, contradicts the configuration, or
+     *     has lost its log
      */
     static StoredMember open(
             MemberConfig config,
@@ -74,6 +75,7 @@ record StoredMember(
             Supplier<ClusterBootstrap> cluster,
             StorageEngineProvider provider,
             EngineContext context,
+            boolean starts,
             OpenParts parts) {
         Path directory = config.storage().dataDir();
         if (provider.durable()) {
@@ -89,12 +91,12 @@ record StoredMember(
             long keptBytes = logLimits(config, context.memory()).catchUpBytesMax();
             WalContent content;
             try (StorageEngine preview = provider.preview(folder, Buckets.ALL).orElse(null)) {
-                content = preview == null ? null : readLog(dataDir, preview, keptBytes);
+                content = preview == null ? null : readLog(dataDir, preview, keptBytes, starts);
             }
             StorageEngine engine = parts.own(provider.open(folder, Buckets.ALL, context));
             v2.checkIfUnversioned(engine);
             if (content == null) {
-                content = readLog(dataDir, engine, keptBytes);
+                content = readLog(dataDir, engine, keptBytes, starts);
             }
             maybeDefragment(engine, config.maintenance().defragmentationBytes());
             boolean resumes = config.cluster().autopilot().enabled() && content != null && isBlank(content);
@@ -115,11 +117,13 @@ record StoredMember(
         return new StoredMember(config, parts.own(provider.open(directory, Buckets.ALL)), null, null, bootstrap);
     }
 
-    private static @Nullable WalContent readLog(DataDir dataDir, StorageEngine store, long keptBytes) {
+    private static @Nullable WalContent readLog(DataDir dataDir, StorageEngine store, long keptBytes, boolean starts) {
         long applied = StoreReplacement.storedIndex(store);
         WalContent log = Wal.read(dataDir.wal(), applied, keptBytes).orElse(null);
         if (log != null) {
             dataDir.requireContinuation(log, applied);
+        } else if (starts) {
+            dataDir.requireNew(applied);
         }
         return log;
     }
@@ -198,15 +202,10 @@ record StoredMember(
      *
      * @param applied last entry whose effect the storage holds
      * @param stored the Raft configuration in the storage
-     * @throws BootException if there is a store but no log
      */
     RaftBootstrap raftBootstrap(long applied, ConfState stored) {
         WalContent log = content;
         if (log == null) {
-            if (applied > 0 || (dataDir != null && dataDir.hadLog())) {
-                throw new BootException("data dir " + config.storage().dataDir() + " holds a store but no log"
-                        + ": the log is lost, or --wal-dir is missing. " + WalDamagedException.REMEDY);
-            }
             return RaftBootstrap.of(Objects.requireNonNull(bootstrap).initialMembers());
         }
         if (isBlank(log) && (bootstrap != null || config.cluster().initialState() == ClusterConfig.State.NEW)) {

@@ -45,14 +45,26 @@ public final class StoppedMember implements AutoCloseable {
         this.owner = owner;
         this.provider = StorageEngines.named(engineName);
         this.folder = folder;
-        if (owner != null) {
-            provider.preview(folder, Buckets.ALL).ifPresent(preview -> {
-                try (preview) {
-                    requireContinuation(dataDir, preview);
-                }
-            });
+        this.engine = owner == null ? provider.openReadOnly(folder, Buckets.ALL) : openChecked();
+    }
+
+    /** Opens the store for writing, and checks it against the log before anything changes it. */
+    private StorageEngine openChecked() {
+        StorageEngine preview = provider.preview(folder, Buckets.ALL).orElse(null);
+        if (preview != null) {
+            try (preview) {
+                requireContinuation(dataDir, preview);
+            }
+            return provider.open(folder, Buckets.ALL);
         }
-        this.engine = owner == null ? provider.openReadOnly(folder, Buckets.ALL) : provider.open(folder, Buckets.ALL);
+        StorageEngine store = provider.open(folder, Buckets.ALL);
+        try {
+            requireContinuation(dataDir, store);
+            return store;
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
+        }
     }
 
     /** Throws {@link StorageException} if the store ends before the log begins, and so has lost data. */
