@@ -18,6 +18,7 @@ import dev.quorate.files.DurableFiles;
 import dev.quorate.mvcc.LeaseAttachments;
 import dev.quorate.mvcc.SavedIndex;
 import dev.quorate.raft.log.Wal;
+import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.schema.Buckets;
@@ -123,6 +124,9 @@ final class StoppedStates {
         onlyStore.entries().keySet().removeIf(StoppedStates::isReceived);
         states.add(new State("no entries after the snapshot", onlyStore, config, content, this::isStore));
 
+        FileTree interrupted = interruptCommands(latest);
+        states.add(new State("interrupted commands", interrupted, config, content, StoppedStates::isLeftover));
+
         latest.write(data);
         MemberConfig piloted = config.withCluster(
                 cluster -> cluster.withAutopilot(cluster.autopilot().withEnabled(true)));
@@ -196,16 +200,33 @@ final class StoppedStates {
         return FileTree.read(data);
     }
 
+    /** Adds the log that a forced recovery has not installed, and the store that a conversion has not deleted. */
+    private FileTree interruptCommands(FileTree files) throws IOException {
+        files.write(data);
+        WalContent log = Wal.read(member.resolve("wal")).orElseThrow();
+        WalOptions options = options(
+                Files.createDirectories(member.resolve("recovered/wal")),
+                Files.createDirectories(data.resolveSibling("unused-snap")),
+                2 * VOLUME.segmentBytes()); // all entries fit into one file
+        try (Wal wal = Wal.create(options, log.memberId(), log.clusterId())) {
+            wal.install(new Snapshot(log.snapshot(), Bytes.EMPTY));
+            wal.append(log.entries(), log.state());
+        }
+        String old = engine.equals("h2") ? "rocksdb" : "h2";
+        Path store = Files.createDirectories(ConvertedStore.folder(member, old));
+        StorageEngines.named(old).open(store, Buckets.ALL).close();
+        Files.createFile(member.resolve("discard-" + old));
+        return FileTree.read(data);
+    }
+
     static Wal openLog(Path member) {
-        WalOptions options = new WalOptions(
-                member.resolve("wal"),
-                member.resolve("snap"),
-                VOLUME.segmentBytes(),
-                WalOptions.Retention.ALL,
-                false,
-                () -> Bytes.EMPTY,
-                Wal.Observer.NONE);
+        WalOptions options = options(member.resolve("wal"), member.resolve("snap"), VOLUME.segmentBytes());
         return Wal.open(options, Wal.read(options.folder()).orElseThrow());
+    }
+
+    private static WalOptions options(Path wal, Path snap, long segmentBytes) {
+        return new WalOptions(
+                wal, snap, segmentBytes, WalOptions.Retention.ALL, false, () -> Bytes.EMPTY, Wal.Observer.NONE);
     }
 
     private StorageEngine openStore(Path owner) throws IOException {
@@ -226,6 +247,10 @@ final class StoppedStates {
 
     private boolean isStore(String file) {
         return data.resolve(file).startsWith(StoreFolders.store(member, engine));
+    }
+
+    private static boolean isLeftover(String file) {
+        return file.contains("/recovered/") || file.contains("/discard-");
     }
 
     private static boolean isReceived(String file) {
