@@ -14,7 +14,7 @@ import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.RetriedWork;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -34,6 +34,12 @@ import org.slf4j.Logger;
 public final class SpaceAlarm {
     private static final Logger LOG = Logs.of(SpaceAlarm.class);
 
+    /** A leader that has inherited at most this part of its quota as unused space counts as having none. */
+    private static final int UNUSED_DIVISOR = 16;
+
+    /** A store may grow by this part of its quota while a check waits for compactions. */
+    private static final int GROWTH_DIVISOR = 4;
+
     /** Under writes, one defragmentation may free less than the sizes promise. */
     private static final int DEFRAGMENTATIONS_MAX = 3;
 
@@ -45,9 +51,11 @@ public final class SpaceAlarm {
     private final AsyncDelays delays;
     private final Supplier<CompletableFuture<?>> defragment;
     private final Command<?> activation;
-    private volatile LongSupplier freeBytes = () -> Long.MAX_VALUE;
-    private volatile long ownTerm; // the last term in which this member has led without an inherited excess
+    private volatile BooleanSupplier roomForCopy = () -> true;
+    private volatile long ownTerm; // the last term in which this member has led without inherited unused space
     private volatile boolean installed;
+    private long flushCompaction; // guarded by this; the revision of the last compaction before the flush
+    private CompletableFuture<?> flush = CompletableFuture.completedFuture(null); // guarded by this
     private @Nullable Check running; // guarded by this
     private @Nullable Check next; // guarded by this; the running check may have measured before a caller's write
 
@@ -55,7 +63,8 @@ public final class SpaceAlarm {
     private static final class Check {
         final CompletableFuture<Boolean> full = new CompletableFuture<>();
         long costBytes;
-        long flushedCompaction; // a revision
+        long leastBytes = Long.MAX_VALUE; // of the store, since the member is known to be current
+        int compactionWaits;
         int defragmented;
         boolean waited;
     }
@@ -74,9 +83,9 @@ public final class SpaceAlarm {
         activation = new Command.Alarm(new AlarmRequest(AlarmAction.ACTIVATE, settings.memberId(), AlarmType.NOSPACE));
     }
 
-    /** Sets the source of the free disk space, since a defragmentation may copy the data. */
-    public void watchDisk(LongSupplier free) {
-        freeBytes = free;
+    /** Sets the check of the free disk space, since a defragmentation may copy the data. */
+    public void watchDisk(BooleanSupplier hasRoomForCopy) {
+        roomForCopy = hasRoomForCopy;
     }
 
     /** Called when a snapshot has replaced the rows, whose space the store may still hold. */
@@ -88,14 +97,36 @@ public final class SpaceAlarm {
         return installed || state.store().compactRevision() > 0;
     }
 
-    /** Returns whether this member leads, and has had room in this term. Also called periodically, to notice that. */
+    /** Returns whether this member leads, and has had room and little unused space in this term. Also polled. */
     public boolean checkOwnTerm() {
         long term = replication.leaders().primaryTerm();
         long margin = Math.min(settings.requestBytesMax(), state.quota().limitBytes() / 2);
-        if (term != 0 && term != ownTerm && !(mayHoldUnusedSpace() && exceeds(margin))) {
+        if (term != 0 && term != ownTerm && (!mayHoldUnusedSpace() || (!exceeds(margin) && hasLittleUnusedSpace()))) {
             ownTerm = term;
         }
         return term != 0 && term == ownTerm;
+    }
+
+    private boolean hasLittleUnusedSpace() {
+        long little = state.quota().limitBytes() / UNUSED_DIVISOR;
+        return !exceeds(state.quota().limitBytes() - little)
+                || (isCompacted()
+                        && state.engine().sizeOnDisk() - state.engine().sizeInUse() <= little);
+    }
+
+    /** Returns whether the compacted rows no longer count as used. Starts the flush that this takes. */
+    private synchronized boolean isCompacted() {
+        long compaction = state.store().compactRevision();
+        if (!state.compactor().whenDone().isDone()) {
+            return false;
+        } else if (compaction > flushCompaction && flush.isDone()) {
+            flushCompaction = compaction;
+            flush = replication.reads().runMaintenance(() -> {
+                state.engine().flush();
+                return true;
+            });
+        }
+        return compaction <= flushCompaction && flush.isDone();
     }
 
     private boolean exceeds(long costBytes) {
@@ -114,17 +145,18 @@ public final class SpaceAlarm {
 
     /** Raises the alarm if the store has no room for a write. Returns whether it is full, however long that takes. */
     public CompletableFuture<Boolean> raiseIfFull(long costBytes) {
-        return checkOwnTerm() ? raiseAsLeader() : check(costBytes).copy();
+        return checkOwnTerm() ? raiseAsLeader() : check(costBytes);
     }
 
     /** As {@link #raiseIfFull}, but fails after the request timeout. The check goes on. */
     public CompletableFuture<Boolean> rejectsWrite(long costBytes) {
         CompletableFuture<Boolean> full = raiseIfFull(costBytes);
-        if (!full.isDone()) {
-            var unused = delays.afterMillis(settings.requestTimeoutMillis())
-                    .thenRun(() -> full.completeExceptionally(EtcdError.TIMEOUT.exception()));
+        if (full.isDone()) {
+            return full;
         }
-        return full;
+        CompletableFuture<Boolean> timeout = delays.afterMillis(settings.requestTimeoutMillis())
+                .thenCompose(later -> CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception()));
+        return full.applyToEither(timeout, answer -> answer); // unlike a copy, this leaves the check at the timeout
     }
 
     private CompletableFuture<Boolean> raiseAsLeader() {
@@ -160,7 +192,8 @@ public final class SpaceAlarm {
     /** Each step begins with a read index, since the member may have fallen behind during the last one. */
     private void run(Check check, long delayMillis) {
         var unused = delays.afterMillis(delayMillis)
-                .thenCompose(later -> replication.reads().read(true, () -> step(check), () -> false))
+                .thenCompose(later -> replication.reads().confirmHoweverLate())
+                .thenCompose(current -> replication.reads().readOnPool(() -> step(check)))
                 .thenCompose(step -> step)
                 .whenComplete((done, failure) -> {
                     if (failure != null
@@ -185,20 +218,22 @@ public final class SpaceAlarm {
         } else if (!exceeds(check.costBytes)) {
             return CompletableFuture.completedFuture(check.full.complete(false));
         }
-        long compaction = state.store().compactRevision();
-        if (!state.compactor().whenDone().isDone()) {
-            return state.compactor().whenDone();
-        } else if (compaction > check.flushedCompaction) {
-            check.flushedCompaction = compaction;
-            state.engine().flush(); // until then, the removed rows may count as used
-            return CompletableFuture.completedFuture(null);
+        if (!isCompacted()) {
+            return awaitCompaction(check);
         }
         long used = state.engine().sizeInUse();
-        if (!mayHoldUnusedSpace()
-                || used + check.costBytes >= state.quota().limitBytes()
-                || used + used / 4 > freeBytes.getAsLong()
-                || check.defragmented == DEFRAGMENTATIONS_MAX) {
-            return replication.proposals().propose(activation).thenRun(() -> check.full.complete(true));
+        if (!mayHoldUnusedSpace() || used + check.costBytes >= state.quota().limitBytes()) {
+            return raise(check);
+        } else if (!roomForCopy.getAsBoolean()) {
+            warn(
+                    "raising NOSPACE although the data fits the quota, because the disk has no room to defragment",
+                    "free disk space or enlarge the volume, then defragment this member and disarm the alarm");
+            return raise(check);
+        } else if (check.defragmented == DEFRAGMENTATIONS_MAX) {
+            warn(
+                    "raising NOSPACE although the data fits the quota, because defragmenting has not helped",
+                    "defragment this member again, or raise quota-backend-bytes; then disarm the alarm");
+            return raise(check);
         } else if (!check.waited) {
             check.waited = true;
             return delays.afterMillis(settings.electionMillis() / 2); // for the alarm of a leader that is as full
@@ -209,6 +244,35 @@ public final class SpaceAlarm {
                 .addKeyValue("size-in-use-bytes", used)
                 .log("defragmenting the store, because only its unused space exceeds the quota");
         return defragment.get().whenComplete((done, failure) -> defragmentations.report(failure));
+    }
+
+    private CompletableFuture<?> awaitCompaction(Check check) {
+        long size = state.engine().sizeOnDisk();
+        check.leastBytes = Math.min(check.leastBytes, size);
+        if (size - check.leastBytes > state.quota().limitBytes() / GROWTH_DIVISOR) {
+            warn(
+                    "raising NOSPACE, because the store keeps growing beyond its quota during a compaction",
+                    "defragment after the compaction, or raise quota-backend-bytes; then disarm the alarm");
+            return raise(check);
+        } else if (++check.compactionWaits == settings.requestTimeoutMillis() / settings.heartbeatMillis()) {
+            warn(
+                    "the store exceeds its quota, and writes through this member wait for a compaction",
+                    "use other members meanwhile, or raise quota-backend-bytes or compaction-batch-limit");
+        }
+        return delays.afterMillis(settings.heartbeatMillis());
+    }
+
+    private CompletableFuture<?> raise(Check check) {
+        return replication.proposals().propose(activation).thenRun(() -> check.full.complete(true));
+    }
+
+    private void warn(String message, String remedy) {
+        LOG.atWarn()
+                .addKeyValue("size-bytes", state.engine().sizeOnDisk())
+                .addKeyValue("size-in-use-bytes", state.engine().sizeInUse())
+                .addKeyValue("quota-bytes", state.quota().limitBytes())
+                .addKeyValue("remedy", remedy)
+                .log(message);
     }
 
     /** Fails the writes that wait for a check. */

@@ -41,10 +41,14 @@ public final class AppliedWaits {
     }
 
     void whenApplied(long index, Waiter waiter) {
+        whenApplied(index, waiter, true);
+    }
+
+    void whenApplied(long index, Waiter waiter, boolean expires) {
         if (applied < index) {
             synchronized (waits) {
                 if (applied < index) {
-                    waits.add(new Wait(index, interval, waiter));
+                    waits.add(new Wait(index, expires ? interval : Long.MAX_VALUE, waiter));
                     return;
                 }
             }

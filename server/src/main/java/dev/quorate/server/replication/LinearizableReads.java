@@ -275,4 +275,22 @@ public final class LinearizableReads {
     public CompletableFuture<Void> confirm() {
         return read(true, () -> null, () -> true);
     }
+
+    /** As {@link #confirm}, but once the leader has answered, it waits without a timeout for a member that lags. */
+    public CompletableFuture<Boolean> confirmHoweverLate() {
+        Attempt<Boolean> attempt = new Attempt<>(new CompletableFuture<>(), () -> true, () -> true);
+        consensus.readIndex(new ReadIndexListener() {
+            @Override
+            public void confirmed(long index) {
+                waits.whenApplied(index, attempt, false);
+            }
+
+            @Override
+            public void failed(DropReason reason) {
+                attempt.failed(reason);
+            }
+        });
+        attempt.readIndexReturned();
+        return attempt.response;
+    }
 }

@@ -182,7 +182,7 @@ final class SpaceMonitor {
         long compaction = state.store().compactRevision();
         return member.replication()
                 .reads()
-                .confirm()
+                .confirmHoweverLate()
                 .handleAsync(
                         (current, failure) -> {
                             filledByReplay |= failure != null || state.store().compactRevision() != compaction;
@@ -223,7 +223,7 @@ final class SpaceMonitor {
         if (freesSpace() || !usage.isExhausted() || hasAlarm()) {
             exhaustion = null;
         } else if (current == null || current.isCompletedExceptionally()) {
-            exhaustion = member.replication().reads().confirm();
+            exhaustion = member.replication().reads().confirmHoweverLate();
             exhaustedNanos = now;
         } else if (current.isDone() && now - exhaustedNanos >= LEARNER_GRACE_NANOS) {
             String text = "this learner has run out of space, and the cluster continues without it: " + usage.describe()

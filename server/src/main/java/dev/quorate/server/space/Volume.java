@@ -63,6 +63,13 @@ public record Volume(long reserveBytes, LongSupplier freeBytes) {
                         wal.freeBytes.getAsLong() - 2 * segmentBytes()));
     }
 
+    /** Returns whether a defragmentation under writes leaves the reserve, and at least the next log file. */
+    public boolean hasRoomToDefragment(StorageEngine engine) {
+        long needed = engine.diskBytesNeeded();
+        return SpaceUsage.freeBesideCopy(freeBytes.getAsLong() - needed, engine.sizeInUse(), reserveBytes)
+                >= Math.max(reserveBytes, segmentBytes());
+    }
+
     /** Lowers the limits for a small volume, so that log files are released in time and pending writes fit. */
     public LogLimits fit(LogLimits limits) {
         return segmentBytes() == Wal.SEGMENT_BYTES

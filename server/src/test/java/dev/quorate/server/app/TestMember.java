@@ -59,6 +59,9 @@ public final class TestMember implements AutoCloseable {
     /** Counts the storage operations of the thread of the test. */
     public final AtomicLong storageCalls = new AtomicLong();
 
+    /** Added to the size on disk, until a defragmentation. */
+    public volatile long unusedBytes;
+
     private final Thread testThread = Thread.currentThread();
 
     public final FakePeers peers = new FakePeers();
@@ -99,6 +102,10 @@ public final class TestMember implements AutoCloseable {
         }
         if (method.getName().equals("flush")) {
             flushesOnPool.add(onPool.get());
+        } else if (method.getName().equals("compact")) {
+            unusedBytes = 0;
+        } else if (method.getName().equals("sizeOnDisk")) {
+            return rows.sizeOnDisk() + unusedBytes;
         }
         try {
             return method.invoke(rows, arguments);

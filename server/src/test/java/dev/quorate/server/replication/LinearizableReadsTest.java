@@ -99,6 +99,22 @@ class LinearizableReadsTest {
     }
 
     @Test
+    void aConfirmationWithoutATimeoutOutlastsAnOrdinaryOne() {
+        CompletableFuture<?> ordinary = reads.confirm();
+        CompletableFuture<?> late = reads.confirmHoweverLate();
+        for (int i = 0; i < 10; i++) {
+            waits.expire();
+        }
+        assertThat(ordinary).isCompletedExceptionally();
+        assertThat(late).isNotDone();
+
+        waits.advance(1);
+        shortReads.remove().run();
+
+        assertThat(late).isCompleted();
+    }
+
+    @Test
     void readsOnThePoolIfConfirmedLater() {
         waits.advance(1);
         confirms = false;

@@ -19,6 +19,16 @@ class VolumeRoomTest {
     }
 
     @Test
+    void aDefragmentationUnderWritesLeavesTheReserveAndTheNextWalFile() {
+        MapStorageEngine engine = new MapStorageEngine(Buckets.ALL);
+        assertThat(new Volume(GIB, () -> GIB).hasRoomToDefragment(engine)).isFalse();
+        assertThat(new Volume(GIB, () -> 2 * GIB).hasRoomToDefragment(engine)).isTrue();
+        assertThat(new Volume(0, () -> Wal.SEGMENT_BYTES).hasRoomToDefragment(engine))
+                .isFalse();
+        assertThat(new Volume(0, () -> GIB).hasRoomToDefragment(engine)).isTrue();
+    }
+
+    @Test
     void leavesTheReserveAndTheNextFilesOfASeparateWalDisk() {
         assertThat(spareBytes(3 * GIB, 3 * GIB)).isEqualTo(2 * GIB);
         assertThat(spareBytes(100 * GIB, GIB)).isEqualTo(GIB - 2 * Wal.SEGMENT_BYTES);

@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.apply;
+
+import static dev.quorate.server.app.TestMember.fails;
+import static dev.quorate.server.app.TestMember.get;
+import static dev.quorate.server.app.TestMember.voter;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.model.CompactionRequest;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.server.app.TestMember;
+import dev.quorate.server.runtime.AsyncDelays;
+import dev.quorate.server.service.ServiceSet;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A follower whose store has unused space. */
+class SpaceAlarmTest {
+    private static final long QUOTA_BYTES = 16 << 20;
+
+    /** A compaction of more than ten rows does not end. */
+    private final TestMember test = new TestMember(
+            config -> config.withService(service -> service.withQuotaBytes(QUOTA_BYTES)
+                    .withCompaction(service.compaction().withBatchLimit(10).withBatchPause(Duration.ofHours(1)))),
+            voter(1),
+            voter(2));
+
+    private final SpaceAlarm alarm = test.member.spaceAlarm();
+
+    @AfterEach
+    void close() {
+        test.close();
+    }
+
+    private void compact(int rows, boolean toTheEnd) {
+        test.connect(2).log.lead(2);
+        for (int i = 0; i < rows; i++) {
+            get(test.services().kv().put(PutRequest.of(Bytes.utf8("k"), Bytes.EMPTY)));
+        }
+        get(test.services().kv().compact(new CompactionRequest(rows, toTheEnd)));
+    }
+
+    @Test
+    void aLeaderThatInheritedUnusedSpaceDefragmentsBeforeItRaisesTheAlarmAtOnce() {
+        compact(2, true);
+        test.unusedBytes = QUOTA_BYTES * 3 / 4;
+        test.log.lead(1);
+        alarm.checkOwnTerm();
+
+        assertThat(get(alarm.raiseIfFull(QUOTA_BYTES / 3))).isFalse();
+
+        assertThat(test.unusedBytes).isZero();
+        assertThat(alarm.checkOwnTerm()).isTrue();
+    }
+
+    @Test
+    void raisesTheAlarmIfTheStoreKeepsGrowingDuringACompaction() {
+        compact(50, false);
+        test.unusedBytes = QUOTA_BYTES;
+        CompletableFuture<Boolean> full = alarm.raiseIfFull(0);
+        AsyncDelays delays = ((ServiceSet) test.services()).delays;
+
+        get(delays.until(() -> {
+            test.unusedBytes += QUOTA_BYTES / 8;
+            return full.isDone();
+        }));
+
+        assertThat(full).isCompletedWithValue(true);
+        assertThat(test.member.state().compactor().whenDone()).isNotDone();
+    }
+
+    @Test
+    void raisesTheAlarmForAStoreThatWasNeverCompacted() {
+        test.connect(2).log.lead(2);
+
+        assertThat(get(alarm.raiseIfFull(QUOTA_BYTES))).isTrue();
+    }
+
+    @Test
+    void doesNotDefragmentWithoutRoomForACopy() {
+        compact(2, true);
+        test.unusedBytes = QUOTA_BYTES;
+        alarm.watchDisk(() -> false);
+
+        assertThat(get(alarm.raiseIfFull(0))).isTrue();
+        assertThat(test.unusedBytes).isEqualTo(QUOTA_BYTES);
+    }
+
+    @Test
+    void forgetsAWriteThatHasTimedOutWithoutALeader() {
+        ScheduledThreadPoolExecutor hasty = new ScheduledThreadPoolExecutor(1) {
+            @Override
+            public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
+                return super.schedule(task, 0, unit);
+            }
+        };
+        try {
+            AsyncDelays delays = new AsyncDelays(hasty);
+            SpaceAlarm waiting = new SpaceAlarm(
+                    test.member.state(),
+                    ((ServiceSet) test.services()).replication,
+                    test.member.settings(),
+                    delays,
+                    CompletableFuture::new);
+            for (int i = 0; i < 20; i++) {
+                fails(waiting.rejectsWrite(1), EtcdError.TIMEOUT);
+            }
+            get(delays.afterMillis(0));
+
+            assertThat(waiting.raiseIfFull(1).getNumberOfDependents()).isLessThan(10);
+        } finally {
+            hasty.shutdownNow();
+        }
+    }
+}
