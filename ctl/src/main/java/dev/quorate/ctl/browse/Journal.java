@@ -15,7 +15,8 @@ import java.util.zip.CRC32C;
 /**
  * Records at the end of a {@link Plan} that say which changes its rollback and its undo have written. A transaction is
  * durably recorded before it is sent, and again when its outcome is known. Without the second record, its changes stay
- * in doubt: it may still be applied, and another client may make the same changes.
+ * in doubt: it may still be applied, and another client may make the same changes. Before its end, a run records the
+ * changes that it has left in doubt.
  *
  * <pre>
  * kind (1 byte), direction (1 byte: 0 rollback, 1 undo), position of the first change (4 bytes),
@@ -31,6 +32,7 @@ final class Journal {
     private static final byte SENT = 'S';
     private static final byte WRITTEN = 'W';
     private static final byte REJECTED = 'R';
+    private static final byte LEFT = 'L';
     private static final byte FINISHED = 'F';
     private static final byte CLOSED = 'D';
 
@@ -61,7 +63,7 @@ final class Journal {
                 break;
             } else {
                 throw new IOException("the plan " + file + " is corrupt at byte " + end + ", so it no longer says which"
-                        + " keys it has written; use a copy, or start a new rollback");
+                        + " keys it has written; start a new rollback with another plan file");
             }
         }
     }
@@ -81,7 +83,11 @@ final class Journal {
         long revision = record.getLong();
         lastRevision = Math.max(lastRevision, revision);
         BitSet.valueOf(bitmap).stream().forEach(offset -> {
-            direction.unanswered[first + offset] += kind == SENT ? 1 : -1;
+            if (kind == LEFT) {
+                direction.left.set(first + offset);
+            } else {
+                direction.unanswered[first + offset] += kind == SENT ? 1 : -1;
+            }
             if (kind == WRITTEN) {
                 direction.revisions[first + offset] = revision;
             }
@@ -105,6 +111,7 @@ final class Journal {
         private final int code;
         private final long[] revisions;
         private final int[] unanswered;
+        private final BitSet left = new BitSet();
         private boolean finished;
         private boolean closed;
 
@@ -121,6 +128,11 @@ final class Journal {
 
         boolean isInDoubt(Change change) {
             return revision(change) == 0 && unanswered[change.position()] > 0;
+        }
+
+        /** Returns whether a run has skipped a change because it was in doubt. */
+        boolean wasLeft(Change change) {
+            return left.get(change.position());
         }
 
         boolean mayHaveWritten() {
@@ -150,17 +162,25 @@ final class Journal {
             append(REJECTED, changes, 0);
         }
 
+        void recordLeft(BitSet positions) throws IOException {
+            for (int first = positions.nextSetBit(0); first >= 0; first = positions.nextSetBit(first + SPAN)) {
+                append(LEFT, first, positions.get(first, first + SPAN), 0);
+            }
+        }
+
         void recordFinished(boolean close) throws IOException {
             append(close ? CLOSED : FINISHED, List.of(), 0);
         }
 
         private void append(byte kind, List<Change> changes, long revision) throws IOException {
             int first = changes.isEmpty() ? 0 : changes.get(0).position();
-            byte[] bitmap = new byte[SPAN / 8];
-            for (Change change : changes) {
-                int offset = change.position() - first;
-                bitmap[offset / 8] |= (byte) (1 << (offset % 8));
-            }
+            BitSet offsets = new BitSet();
+            changes.forEach(change -> offsets.set(change.position() - first));
+            append(kind, first, offsets, revision);
+        }
+
+        private void append(byte kind, int first, BitSet offsets, long revision) throws IOException {
+            byte[] bitmap = Arrays.copyOf(offsets.toByteArray(), SPAN / 8);
             ByteBuffer record = ByteBuffer.allocate(RECORD_BYTES);
             record.put(kind).put((byte) code).putInt(first).put(bitmap).putLong(revision);
             record.putInt(checksum(record)).flip();

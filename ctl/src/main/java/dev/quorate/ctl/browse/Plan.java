@@ -73,6 +73,14 @@ final class Plan implements AutoCloseable {
         void passTo(Sink sink) throws IOException;
     }
 
+    static final class InUseException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        InUseException(Path file) {
+            super("another command is using the plan " + file + "; wait until it has exited");
+        }
+    }
+
     final Path file;
     final Header header;
     final Journal journal;
@@ -139,7 +147,7 @@ final class Plan implements AutoCloseable {
         }
         Runnable release = DurableFiles.tryReserve(file);
         if (release == null) {
-            throw inUse(file);
+            throw new InUseException(file);
         }
         FileChannel channel = null;
         try {
@@ -151,7 +159,7 @@ final class Plan implements AutoCloseable {
                 channel = FileChannel.open(file, READ);
             }
             if (!DurableFiles.tryLock(channel, !toWrite || readOnly != null)) {
-                throw inUse(file);
+                throw new InUseException(file);
             }
             return new Plan(file, channel, release, readOnly);
         } catch (IOException e) {
@@ -161,10 +169,6 @@ final class Plan implements AutoCloseable {
             }
             throw e;
         }
-    }
-
-    private static IOException inUse(Path file) {
-        return new IOException("another command is using the plan " + file + "; wait until it has exited");
     }
 
     private IOException corrupt() {

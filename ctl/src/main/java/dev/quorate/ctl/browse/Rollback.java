@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * writes are the rollback's own, because another client can leave a key with the same value and version.
  */
 final class Rollback {
+    /** Follows each remedy that leads to a compaction. */
+    static final String AFTER_COMPACTION = ". After a compaction, missing keys may need --include-doubtful";
+
     private static final int COMPARES_MAX = 128;
     private static final int BYTES_MAX = 1 << 20;
     private static final String LEASE_EXPIRED = "its lease has expired";
@@ -63,6 +66,8 @@ final class Rollback {
     private final BitSet selected = new BitSet();
     /** Positions of the selected changes whose key has expired since the plan was saved. */
     private final BitSet expired = new BitSet();
+    /** Positions of the changes that were skipped because another client may have written their key last. */
+    private final BitSet doubtful = new BitSet();
     /** Changes that were written, or listed in a dry run, by verb. */
     private final long[] counts = new long[VERBS.size()];
 
@@ -80,10 +85,6 @@ final class Rollback {
     private boolean withheld;
     /** Whether a key has its old value through a later write. */
     private boolean alreadyBack;
-    /** Changes that were skipped because an earlier transaction has an unknown outcome. */
-    private long doubtful;
-    /** Selected keys that are missing, and whose history is not available. */
-    private long unverified;
     /** Keys that an undo finds unchanged, although the rollback has sent a transaction for them. */
     private long unsettled;
     /** Changes of this run's transaction with an unknown outcome. */
@@ -163,35 +164,39 @@ final class Rollback {
         Change change = directed(original);
         KeyValue expected = change.before();
         boolean unowned = undo && plan.journal.rollback.isInDoubt(change);
+        String doubt = unowned ? "the plan does not record who wrote it last" : "";
         boolean unchanged;
         if (!exists(found)) {
             long put = deletions.lastPut(found.key());
             if (put < 0) { // a deletion proves a later put only if the key is known to have been missing
                 put = unowned || exists(expected) || plan.isFromFormat1() ? 0 : -put;
             }
-            // The revision of format 1 can precede the mistake, which has deleted the value that is to be restored.
-            boolean mistake = plan.isFromFormat1() && put == original.after().modRevision() && !undo;
-            unchanged = (!exists(expected) || hasExpired(expected)) && (put <= since || mistake);
+            // The revision of format 1 can precede the mistake, and other writes before the plan was saved.
+            boolean undated = plan.isFromFormat1() && !undo && !exists(expected);
+            unchanged = (!exists(expected) || hasExpired(expected)) && (put <= since || undated);
+            if (undated && put > since && put != original.after().modRevision()) {
+                doubt = "the plan does not record whether it was saved before or after the key's last deletion";
+            } else if (!unowned && !deletions.covers(since)) {
+                doubt = "the history that would show a deletion by another client is compacted or unreadable";
+            }
         } else if (unowned) {
             unchanged = isResultOf(original, found);
         } else {
             unchanged = undo ? found.modRevision() == since && looksSame(found, expected) : found.equals(expected);
         }
-        boolean blind = !exists(found) && !deletions.covers(since);
-        boolean inDoubt = unowned || (blind && direction(plan).isInDoubt(change));
-        if (direction(plan).isFinished() && !(inDoubt && unchanged)) {
+        if (direction(plan).isFinished()
+                && !(unchanged && (unowned || direction(plan).wasLeft(change)))) {
             return; // a finished plan is opened again only for its keys in doubt
         }
         if (hasExpired(change.after())) {
             skipLeased(found.key(), LEASE_EXPIRED);
         } else if (!unchanged) {
             conflict(change, "");
-        } else if (inDoubt && !withDoubtful) {
-            doubtful++;
-            print("skip", found.key(), ": the plan does not record who wrote it last");
+        } else if (!doubt.isEmpty() && !withDoubtful) {
+            doubtful.set(change.position());
+            print("skip", found.key(), ": " + doubt);
         } else {
             expired.set(change.position(), !exists(found) && exists(expected));
-            unverified += blind ? 1 : 0;
             select(new Change(change.position(), found, change.after()));
         }
     }
@@ -324,7 +329,7 @@ final class Rollback {
                         ExitException.FAILED,
                         failure + DuCommand.shown(change.after().key()) + ": " + ErrorText.of(e)
                                 + "; no key was written. Roll back prefixes without that key, or remove the cause and run `"
-                                + next + "`");
+                                + next + "`" + (e.is(EtcdError.NO_SPACE) ? AFTER_COMPACTION : ""));
             }
         }
     }
@@ -344,7 +349,7 @@ final class Rollback {
     }
 
     long doubtful() {
-        return doubtful;
+        return doubtful.cardinality();
     }
 
     boolean isEmpty() {
@@ -376,7 +381,8 @@ final class Rollback {
         });
         write(batch, journal);
         progress.end();
-        journal.recordFinished(withDoubtful || doubtful + unsettled == 0);
+        journal.recordLeft(doubtful);
+        journal.recordFinished(withDoubtful || doubtful() + unsettled == 0);
     }
 
     /** Writes in one transaction. Repeats it without the keys that have changed, or in halves if it exceeds a limit. */
@@ -501,15 +507,9 @@ final class Rollback {
                         + (dryRun ? "change " : "changed ") + counts[1] + (dryRun ? ", delete " : ", deleted ")
                         + counts[2] + "; skipped " + leased + " with a lease, " + conflicts
                         + " changed by other clients"
-                        + (doubtful == 0 ? "" : ", " + doubtful + " in doubt")
+                        + (doubtful.isEmpty() ? "" : ", " + doubtful() + " in doubt")
                         + (inFlight == 0 ? "" : "; " + inFlight + " more keys may have been written"))
                 .flush();
-        if (unverified > 0) {
-            console.err()
-                    .println("warning: the history since the plan was saved is compacted or unreadable, so it does not"
-                            + " show whether another client has created and deleted any of " + unverified
-                            + " missing keys");
-        }
         if (unsettled > 0) {
             console.err()
                     .println(

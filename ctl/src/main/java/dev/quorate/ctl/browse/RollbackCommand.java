@@ -2,6 +2,7 @@
 package dev.quorate.ctl.browse;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.text.FailureText;
@@ -89,17 +90,19 @@ final class RollbackCommand {
             return Plan.open(file, !mode.dryRun());
         }
         Bytes request = request();
-        String cause = "it is not the plan of this command";
         try {
             Plan plan = Plan.open(file, !mode.dryRun());
             if (plan.header.range().equals(range) && plan.header.request().equals(request)) {
                 return plan;
             }
             plan.close();
+        } catch (Plan.InUseException e) {
+            throw e;
         } catch (IOException e) {
-            cause = FailureText.of(e);
+            throw cannotSave(file + " already exists (" + FailureText.of(e) + ")");
         }
-        throw cannotSave(file + " already exists (" + cause + ")");
+        throw cannotSave(file + " already exists (it is not the plan of this command; --resume would run that earlier"
+                + " plan, with its own keys and flags)");
     }
 
     /** Returns what identifies the command, apart from its keys. A snapshot that is saved again is another source. */
@@ -146,7 +149,7 @@ final class RollbackCommand {
             }
             console.err().println(text).flush();
         } else if (mode.dryRun()) {
-            preview(rollback, saved && !rollback.isEmpty() ? next(file, false) : "");
+            preview(rollback, saved && !rollback.isEmpty() ? file : null);
         } else if (rollback.isEmpty()) {
             conclude(rollback, file);
         } else {
@@ -169,17 +172,24 @@ final class RollbackCommand {
         Rollback rollback = new Rollback(session, console, client, current, mode);
         if (rollback.direction(plan).isClosed()) {
             rollback.report();
-            console.out()
-                    .println((mode.undo() ? "the undo of " : "the rollback of ") + plan.file
-                            + " has already finished; to write any of its keys again, start a new rollback");
+            printFinished(plan);
             return;
         }
         rollback.compare(plan, revision);
+        if (rollback.direction(plan).isFinished() && rollback.isEmpty()) {
+            printFinished(plan);
+        }
         if (mode.dryRun()) {
-            preview(rollback, rollback.isEmpty() ? "" : next(plan.file, mode.withDoubtful()));
+            preview(rollback, rollback.isEmpty() ? null : plan.file);
         } else {
             write(rollback, plan);
         }
+    }
+
+    private void printFinished(Plan plan) {
+        console.out()
+                .println("an earlier command has already finished the " + (mode.undo() ? "undo" : "rollback") + " of "
+                        + plan.file + ", so this one writes nothing; a new rollback needs another file for --plan");
     }
 
     /** @param reached a revision that the plan's cluster had */
@@ -219,15 +229,23 @@ final class RollbackCommand {
         return GlobalFlags.inCommands(advice, arguments, console);
     }
 
-    /** @param next the command that applies the saved plan; empty without a plan */
-    private void preview(Rollback rollback, String next) {
+    /** Includes the keys that a compaction would put in doubt, unless that would also include others. */
+    private String makeRoom(SpaceCheck.Shortage shortage, Rollback rollback, Path file) {
+        boolean withDoubtful = mode.withDoubtful() || (shortage.compacts() && rollback.doubtful() == 0);
+        return shortage.advice(next(file, withDoubtful)) + (shortage.compacts() ? Rollback.AFTER_COMPACTION : "");
+    }
+
+    /** @param file the saved plan, if it has changes to write */
+    private void preview(Rollback rollback, @Nullable Path file) {
         rollback.report();
         SpaceCheck.Shortage shortage = arguments.bool(SpaceCheck.IGNORE.name()) ? null : rollback.shortage();
-        String advice = next.isEmpty() ? "add --yes to write the changes" : "to write the changes, run `" + next + "`";
+        String advice = file == null
+                ? "add --yes to write the changes"
+                : "to write the changes, run `" + next(file, mode.withDoubtful()) + "`";
         if (shortage != null) { // a compaction would discard the old keys, unless a plan has them
-            advice = next.isEmpty()
+            advice = file == null
                     ? shortage.cause() + ". Add --yes to save a plan, and to see the steps that make room"
-                    : shortage.advice(next);
+                    : makeRoom(shortage, rollback, file);
         } else if (rollback.storeBytes() > 0) {
             console.err()
                     .println("the writes need about " + Numbers.size(rollback.storeBytes()))
@@ -237,7 +255,6 @@ final class RollbackCommand {
     }
 
     private void write(Rollback rollback, Plan plan) {
-        String next = next(plan.file, mode.withDoubtful());
         if (plan.readOnly != null && rollback.isEmpty()) {
             conclude(rollback, plan.file);
             return;
@@ -248,9 +265,9 @@ final class RollbackCommand {
             // The plan stays after a failure, since the remedy for a full store compacts its source.
             SpaceCheck.Shortage shortage = arguments.bool(SpaceCheck.IGNORE.name()) ? null : rollback.shortage();
             if (shortage != null) {
-                throw failure("no key was written: " + withConnectionFlags(shortage.advice(next)));
+                throw failure("no key was written: " + withConnectionFlags(makeRoom(shortage, rollback, plan.file)));
             }
-            rollback.rehearse(withConnectionFlags(next));
+            rollback.rehearse(withConnectionFlags(next(plan.file, mode.withDoubtful())));
         }
         try {
             plan.upgrade();
@@ -258,8 +275,10 @@ final class RollbackCommand {
         } catch (EtcdException | IOException e) {
             rollback.report();
             String cause = e instanceof EtcdException call ? ErrorText.of(call) : plan.file + ": " + FailureText.of(e);
-            throw failure(
-                    cause + "; the rollback is incomplete. To continue it, run `" + withConnectionFlags(next) + "`");
+            boolean full = e instanceof EtcdException refusal && refusal.is(EtcdError.NO_SPACE);
+            // The user's consent does not cover the keys that this failure has put in doubt.
+            throw failure(cause + "; the rollback is incomplete. To continue it, run `"
+                    + withConnectionFlags(next(plan.file, false)) + "`" + (full ? Rollback.AFTER_COMPACTION : ""));
         }
         conclude(rollback, plan.file);
     }
@@ -267,8 +286,8 @@ final class RollbackCommand {
     private void conclude(Rollback rollback, Path file) {
         rollback.report();
         if (rollback.doubtful() > 0) {
-            throw failure(rollback.doubtful() + " keys were skipped because the outcome of their transaction is not"
-                    + " recorded, so another client may have written them last. If no client has, run `"
+            throw failure(rollback.doubtful() + " keys were skipped because another client may have written or deleted"
+                    + " them last. If no client has, run `"
                     + withConnectionFlags(next(file, true)) + "`");
         } else if (rollback.conflicts() > 0) {
             throw failure("other clients have changed some keys, which were skipped");
@@ -309,7 +328,6 @@ final class RollbackCommand {
     }
 
     private static ExitException cannotSave(String cause) {
-        return failure("cannot save the plan: " + cause + "; no key was written. Choose another file with --plan, or"
-                + " continue an existing plan with --resume");
+        return failure("cannot save the plan: " + cause + "; no key was written. Choose another file with --plan");
     }
 }

@@ -46,6 +46,10 @@ final class SpaceCheck {
 
     /** Reason why the writes do not fit, with its remedy. The commands are empty if no command helps. */
     record Shortage(String cause, String remedy, String commands) {
+        boolean compacts() {
+            return commands.contains("quoratectl compact");
+        }
+
         /** Returns the text with its commands. {@code next} is the command that then writes the keys, or empty. */
         String advice(String next) {
             String all = commands + (commands.isEmpty() || next.isEmpty() ? "" : " && ") + next;

@@ -58,6 +58,9 @@ final class RollbackModel {
     private int values;
     private boolean interrupted;
     private boolean inDoubt;
+    /** Whether the operator includes the keys that a compaction has put in doubt. */
+    private boolean include;
+
     private String where = "";
 
     RollbackModel(Services server, String endpoint, Path work, long seed) {
@@ -193,18 +196,20 @@ final class RollbackModel {
             }
         };
         try {
-            Program result = new InProcessCtl(endpoint, others).run(line + " --yes", "");
+            Program result = new InProcessCtl(endpoint, others)
+                    .run(line + (include ? " --yes --include-doubtful" : " --yes"), "");
             if (interrupted || result.err().contains("revision has been compacted")) {
                 return false;
             }
-            inDoubt |= result.out().contains(" in doubt");
+            inDoubt |= result.out().contains("does not record who wrote it");
             boolean conflicts = result.out().contains("another client has changed it")
                     || result.out().contains(" in doubt");
             boolean inVain = result.out().contains("restored 0 keys, changed 0, deleted 0;")
                     && (result.err().contains("for its lease") || result.err().contains("Error: no key differs"));
             assertThat(result.exitCode()).as("%s: %s", where, result).isEqualTo(conflicts || inVain ? 1 : 0);
             assertThat(result.err()).as(where).doesNotContain("incomplete");
-            return true;
+            include = !inDoubt && result.out().contains(" in doubt");
+            return !include;
         } catch (CancellationException e) {
             return false;
         }

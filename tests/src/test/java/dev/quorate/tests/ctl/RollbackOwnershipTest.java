@@ -82,7 +82,6 @@ class RollbackOwnershipTest {
         private final Map<Bytes, Long> foreign = new HashMap<>();
 
         private final Set<Bytes> rolledBack = new HashSet<>();
-        private final Set<Bytes> undone = new HashSet<>();
         /** Keys of the transactions without a response. */
         private final Set<Bytes> unanswered = new HashSet<>();
 
@@ -136,7 +135,8 @@ class RollbackOwnershipTest {
             for (Bytes key : KEYS) {
                 boolean reported = result.out().contains("skip " + key.toUtf8()) && result.exitCode() == 1;
                 boolean late = undo && result.err().contains("can still be applied");
-                if (!foreign.containsKey(key) && !(unanswered.contains(key) && (reported || late))) {
+                boolean blind = compacted > 0 && reported && result.out().contains(key.toUtf8() + ": the history");
+                if (!foreign.containsKey(key) && !blind && !(unanswered.contains(key) && (reported || late))) {
                     assertThat(now.get(key)).as("%s after %s", key, events).isEqualTo(goal.get(key));
                 }
             }
@@ -225,14 +225,15 @@ class RollbackOwnershipTest {
         }
 
         private void check(Sent sent, Bytes key, boolean existed) {
-            boolean repeated = !(sent.undo() ? undone : rolledBack).add(key);
+            if (!sent.undo()) {
+                rolledBack.add(key);
+            }
             Long other = foreign.get(key);
-            // The documented limit: a transaction cannot compare a missing key, and only the history shows its
-            // deletion.
+            // The documented limit: a transaction cannot see that a missing key was deleted after its command began.
             boolean invisible = other != null
                     && !existed
                     && !(sent.undo() ? old : wrong).containsKey(key)
-                    && (other > sent.started() || (other <= compacted && !repeated));
+                    && other > sent.started();
             if (sent.undo() && !rolledBack.contains(key)) {
                 violations.add("the undo has written " + key + ", which the rollback never wrote");
             } else if (other != null && !invisible) {

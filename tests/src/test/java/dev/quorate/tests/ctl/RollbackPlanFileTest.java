@@ -9,12 +9,14 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.harness.Program;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -75,8 +77,10 @@ class RollbackPlanFileTest {
         ok("del a/1");
         ok("compact 6");
 
-        assertThat(ok(original() + " --yes")).contains("already finished");
-        assertThat(error(original() + " --yes --only-deleted")).contains("not the plan of this command");
+        assertThat(ok(original() + " --yes"))
+                .contains("an earlier command has already finished", "a new rollback needs another file");
+        assertThat(error(original() + " --yes --only-deleted"))
+                .contains("not the plan of this command", "--resume would run that earlier plan");
         ok("rollback --yes --undo " + plan());
         assertThat(error(original() + " --yes")).contains("--undo has run");
         assertThat(ok("get a/ --prefix")).isEmpty();
@@ -112,7 +116,90 @@ class RollbackPlanFileTest {
         assertThat(ok("get a/ --prefix")).isEqualTo("a/2\n2\n");
     }
 
+    @Test
+    void leavesMissingKeysWhoseHistoryIsCompacted() {
+        ok(original());
+        List.of("put a/1 other", "del a/1", "put b 1", "compact 7").forEach(this::ok);
+
+        String error = error("rollback --yes --resume " + plan());
+        assertThat(error).contains("skip a/1: the history", "compacted", "2 in doubt", "--include-doubtful");
+        assertThat(error(original() + " --yes")).contains("2 in doubt", "already finished");
+        assertThat(ok("get a/ --prefix")).isEmpty();
+        assertThat(ok(remedy(error))).startsWith("restored 2 keys");
+    }
+
+    @Test
+    void anUndoLeavesMissingKeysWhoseHistoryIsCompacted() {
+        ok("put a/3 3");
+        ok(original() + " --yes");
+        List.of("put a/3 other", "del a/3", "put b 1", "compact 9").forEach(this::ok);
+
+        String error = error("rollback --yes --undo " + plan());
+        assertThat(error).contains("skip a/3: the history", "deleted 2;", "1 in doubt");
+        assertThat(ok("get a/ --prefix")).isEmpty();
+        assertThat(ok(remedy(error))).startsWith("restored 1 keys");
+    }
+
+    @Test
+    void aCompactionDoesNotReopenAKeyThatWasSkippedAsChanged() {
+        ok(original());
+        List.of("put a/1 other", "put b 1", "compact 6").forEach(this::ok);
+        String error = error("rollback --yes --resume " + plan());
+        assertThat(error).contains("1 changed by other clients, 1 in doubt");
+        List.of("del a/1", "put b 2", "compact 8").forEach(this::ok);
+
+        assertThat(ok(remedy(error))).startsWith("restored 1 keys");
+        assertThat(ok("get a/ --prefix")).isEqualTo("a/2\n2\n");
+    }
+
+    @Test
+    void doubtsADeletionThatAPlanOfFormat1CannotDate() throws IOException {
+        List.of("put a/1 overwritten", "del a/1", original()).forEach(this::ok);
+        convertToFormat1();
+
+        String error = error("rollback --yes --resume " + plan());
+        assertThat(error).contains("skip a/1: the plan does not record whether", "restored 1 keys", "1 in doubt");
+        ok(remedy(error));
+        assertThat(ok("get a/ --prefix")).isEqualTo("a/1\n1\na/2\n2\n");
+    }
+
+    /** Removes the revision and the request from a previewed plan. */
+    private void convertToFormat1() throws IOException {
+        byte[] bytes = Files.readAllBytes(plan());
+        byte[] magic = Bytes.utf8("quorate rollback plan 1\nP").toArray();
+        int revision = magic.length + Long.BYTES + 2 * (Integer.BYTES + "a/".length());
+        int request = revision + Long.BYTES;
+        int changes = request + Integer.BYTES + ByteBuffer.wrap(bytes).getInt(request);
+        ByteBuffer old = ByteBuffer.allocate(bytes.length - (changes - revision));
+        old.put(magic).put(bytes, magic.length, revision - magic.length);
+        old.put(bytes, changes, bytes.length - changes - Integer.BYTES);
+        CRC32C sum = new CRC32C();
+        sum.update(old.slice(magic.length, old.position() - magic.length));
+        byte[] converted = new byte[old.capacity()];
+        old.putInt((int) sum.getValue()).get(0, converted);
+        Files.write(plan(), converted);
+    }
+
+    @Test
+    void theCommandThatContinuesIncludesNoKeyInDoubt() throws IOException {
+        rollBackWithALostResponse();
+        String error = loseTheResponse("rollback --yes --include-doubtful --undo " + plan());
+        ok("put a/1 1");
+
+        assertThat(error(remedy(error))).contains("1 in doubt");
+        assertThat(ok("get a/ --prefix")).isEqualTo("a/1\n1\n");
+    }
+
+    private static String remedy(String error) {
+        return error.split("`", -1)[1].substring("quoratectl ".length());
+    }
+
     private void rollBackWithALostResponse() throws IOException {
+        loseTheResponse(original() + " --yes");
+        ok("rollback --yes --resume " + plan());
+    }
+
+    private String loseTheResponse(String line) throws IOException {
         try (TxnInterceptor port = new TxnInterceptor(
                 member.services(),
                 txn -> member.kv()
@@ -120,12 +207,10 @@ class RollbackPlanFileTest {
                         .thenCompose(response -> response.succeeded()
                                 ? CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception())
                                 : CompletableFuture.completedFuture(response)))) {
-            assertThat(new InProcessCtl(port.endpoint())
-                            .run(original() + " --yes", "")
-                            .err())
-                    .contains("incomplete");
+            String error = new InProcessCtl(port.endpoint()).run(line, "").err();
+            assertThat(error).contains("incomplete");
+            return error;
         }
-        ok("rollback --yes --resume " + plan());
     }
 
     @Test
@@ -148,7 +233,7 @@ class RollbackPlanFileTest {
         assertThat(error).contains("skip a/1: the plan does not record", "1 changed by other clients, 1 in doubt");
         assertThat(ok("rollback --undo " + plan())).contains("skip a/1: the plan does not record");
         assertThat(error("rollback --yes --undo " + plan())).contains("1 in doubt", "--include-doubtful");
-        String remedy = error.split("`", -1)[1].substring("quoratectl ".length());
+        String remedy = remedy(error);
         assertThat(ok(remedy)).contains("deleted 1;");
         ok("put a/1 1");
         assertThat(ok(remedy)).contains("already finished");
@@ -173,7 +258,9 @@ class RollbackPlanFileTest {
             assertThat(undo.err().contains("not an intact record")).isEqualTo(cut % RECORD_BYTES != 0);
         }
         bytes[bytes.length - RECORD_BYTES - 5] ^= 1;
-        assertThat(error("rollback --yes --undo " + Files.write(other, bytes))).contains("is corrupt at byte");
+        assertThat(error("rollback --yes --undo " + Files.write(other, bytes)))
+                .contains("is corrupt at byte")
+                .doesNotContain("copy");
 
         Files.write(other, Arrays.copyOf(Files.readAllBytes(plan()), bytes.length - 5));
         assertThat(ok("rollback --yes --undo " + other)).contains("deleted 2;");
@@ -186,6 +273,7 @@ class RollbackPlanFileTest {
         List<String> errors = new ArrayList<>();
         try (TxnInterceptor port = new TxnInterceptor(member.services(), txn -> {
             errors.add(ctl.run("rollback --yes --resume " + plan(), "").err());
+            errors.add(ctl.run(original() + " --yes", "").err());
             return member.kv().txn(txn);
         })) {
             assertThat(new InProcessCtl(port.endpoint())
@@ -193,7 +281,10 @@ class RollbackPlanFileTest {
                             .out())
                     .startsWith("restored 2 keys");
         }
-        assertThat(errors).isNotEmpty().allMatch(error -> error.contains("another command is using the plan"));
+        assertThat(errors)
+                .isNotEmpty()
+                .allMatch(error -> error.contains("another command is using the plan"))
+                .noneMatch(error -> error.contains("another file"));
     }
 
     @Test

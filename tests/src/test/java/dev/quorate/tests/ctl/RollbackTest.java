@@ -204,6 +204,19 @@ class RollbackTest {
     }
 
     @Test
+    void theStepsThatMakeRoomIncludeTheKeysThatTheirCompactionPutsInDoubt() {
+        deleteLargeValues();
+        ok("rollback a/ --prefix --rev 5 --plan " + work.resolve("plan"));
+        ok("put b 1");
+        ok("put b 2");
+
+        String error = error("rollback --yes --resume " + work.resolve("plan"));
+
+        assertThat(error).contains("After a compaction, missing keys may need --include-doubtful");
+        assertThat(follow(error)).startsWith("restored 4 keys");
+    }
+
+    @Test
     void importsNothingThatExceedsTheQuotaAndPrintsTheStepsThatMakeRoom() {
         deleteLargeValues();
         String keys = ok("export --rev 5");
@@ -226,7 +239,7 @@ class RollbackTest {
 
         Program failed =
                 ctl.run("rollback a/ --prefix --rev 5 --yes --ignore-quotas --plan " + work.resolve("plan"), "");
-        assertThat(failed.err()).contains("database space exceeded", "incomplete");
+        assertThat(failed.err()).contains("database space exceeded", "incomplete", "may need --include-doubtful");
         assertThat(failed.out())
                 .contains("restored " + ok("export").lines().count() + " keys")
                 .doesNotContain("may");
@@ -409,6 +422,7 @@ class RollbackTest {
                 .join();
 
         String error = error("rollback a/ --prefix --rev 5 --yes --plan " + work.resolve("plan"));
+        assertThat(error).contains("may need --include-doubtful");
         ok("compact 6 --physical");
         ok("alarm disarm");
 

@@ -285,8 +285,8 @@ class OldDataDirIT {
 
     /** The history is compacted, so the values can only come from the plans. */
     @ParameterizedTest
-    @CsvSource({"a62ea136, false, false", "977eb027, true, false", "format-2, true, true"})
-    void resumesAndUndoesRollbackPlans(String writer, boolean leases, boolean recorded)
+    @CsvSource({"a62ea136, false, false, false", "977eb027, true, false, true", "format-2, true, true, false"})
+    void resumesAndUndoesRollbackPlans(String writer, boolean leases, boolean recorded, boolean compactedSince)
             throws IOException, InterruptedException {
         Path files = work.resolve("unpacked");
         unpack("rollback-" + writer + ".tar.gz", "rollback", files);
@@ -295,7 +295,13 @@ class OldDataDirIT {
             String endpoint = "--endpoints=" + server.endpoint();
             String undo = "--undo=" + files.resolve("applied.plan");
             String timeout = "--command-timeout=30s";
-            ctl(List.of("rollback", "--resume=" + files.resolve("saved.plan"), "--yes", endpoint, timeout));
+            String resume = "--resume=" + files.resolve("saved.plan");
+            Program resumed = Program.run(List.of(CTL, "rollback", resume, "--yes", endpoint, timeout));
+            assertThat(resumed.exitCode()).as("%s", resumed).isEqualTo(compactedSince ? 1 : 0);
+            if (compactedSince) {
+                assertThat(resumed.out()).contains("skip saved/deleted: the history");
+                ctl(List.of("rollback", resume, "--yes", "--include-doubtful", endpoint, timeout));
+            }
             Program first = Program.run(List.of(CTL, "rollback", undo, "--yes", endpoint, timeout));
             assertThat(first.exitCode()).as(first.err()).isEqualTo(recorded ? 0 : 1);
             if (!recorded) {
