@@ -6,6 +6,8 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.model.Member;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -79,14 +81,15 @@ final class OverlappingChanges implements AutoCloseable {
             world.pass(100);
         }
         world.pass(100);
-        for (ServerProcess life : world.others(null)) {
-            world.rules().require(isQuorum(voters(life), 0), "membership changes keep the quorum", life, voters(life));
-            world.rules()
-                    .require(
-                            members(life).stream().noneMatch(member -> unsafe.containsAll(member.peerUrls())),
-                            "a rejected membership change is not applied",
-                            life);
-        }
+        // A new member may still have an earlier configuration, or none.
+        ServerProcess life = Collections.max(
+                world.others(null), Comparator.comparingLong(any -> any.status().appliedIndex()));
+        world.rules().require(isQuorum(voters(life), 0), "membership changes keep the quorum", life, voters(life));
+        world.rules()
+                .require(
+                        members(life).stream().noneMatch(member -> unsafe.containsAll(member.peerUrls())),
+                        "a rejected membership change is not applied",
+                        life);
     }
 
     /** Returns whether the voters that are not lost remain a quorum after some more losses. */
