@@ -62,6 +62,7 @@
       junit.jupiter.extensions.autodetection.enabled = true
     </test.limits>
 
+    <surefire.timeout>900</surefire.timeout> <!-- seconds; fails a module whose tests hang, and is far above the duration of any module -->
     <!-- The fast tier, which the profile "full" extends. A phase of "none" leaves a step out. -->
     <test.excludedTags>slow</test.excludedTags>
     <test.tags></test.tags> <!-- -Pfull -Dtest.tags=slow leaves out the tests of the fast tier -->
@@ -269,8 +270,6 @@
             <excludedGroups>${test.excludedTags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
-            <!-- Fails a module whose tests hang. Far above the duration of any module. -->
-            <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
             <properties><configurationParameters>${test.limits}</configurationParameters></properties>
           </configuration>
         </plugin>
