@@ -52,7 +52,7 @@ final class Manifest {
         return type > 0
                 && type <= LAST_TYPE
                 && end <= block.limit()
-                && block.getInt(at) == checksum(block.array(), at + 6, end - at - 6);
+                && block.getInt(at) == checksum(block.slice(at + 6, end - at - 6));
     }
 
     /**
@@ -78,9 +78,9 @@ final class Manifest {
         return part.length == 0;
     }
 
-    private static int checksum(byte[] file, int from, int length) {
+    private static int checksum(ByteBuffer record) {
         CRC32C crc = new CRC32C();
-        crc.update(file, from, length);
+        crc.update(record);
         return Integer.rotateRight((int) crc.getValue(), 15) + 0xa282ead8; // the masking of RocksDB
     }
 }
