@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.simulation;
 
+import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.PeerTransport;
@@ -51,6 +52,8 @@ public final class SimulatedNetwork {
     private int lossPercent;
     private int repeatPercent;
     private boolean reorders;
+    private final List<Flight> heldChanges = new ArrayList<>();
+    private boolean holdsChanges;
     private boolean delays;
     private long mails;
 
@@ -182,8 +185,24 @@ public final class SimulatedNetwork {
         }
     }
 
+    /** Holds back the configuration changes that followers forward from now on. */
+    public void holdChanges() {
+        holdsChanges = true;
+    }
+
+    /** Stops holding changes back, and sends the oldest held one. Returns whether there was one. */
+    public boolean releaseChange() {
+        holdsChanges = false;
+        return !heldChanges.isEmpty() && flights.add(heldChanges.remove(0));
+    }
+
     private void add(Flight flight) {
-        if (flights.size() < FLIGHTS_MAX) {
+        if (holdsChanges
+                && flight instanceof Mail mail
+                && mail.message().type() == MessageType.PROPOSE
+                && mail.message().entries().get(0).type() == EntryType.CONF_CHANGE) {
+            heldChanges.add(flight);
+        } else if (flights.size() < FLIGHTS_MAX) {
             flights.add(flight);
         }
     }

@@ -59,6 +59,9 @@ final class OverlappingChanges implements AutoCloseable {
     private void overlap(List<Long> voters) {
         List<CompletableFuture<?>> requests = new ArrayList<>();
         List<String> unsafe = new ArrayList<>(); // peer URLs of rejected additions
+        if (world.dice(2) == 0) {
+            world.network().holdChanges();
+        }
         for (int i = 2 + world.dice(2); i > 0; i--) {
             Cluster cluster = world.anyOther(null).services().cluster();
             String url = "http://new" + ++urls + ":2380";
@@ -76,7 +79,10 @@ final class OverlappingChanges implements AutoCloseable {
             }));
             world.steps(world.dice(3) * world.dice(60));
         }
-        world.steps(ROUND_EVENTS);
+        do {
+            world.steps(world.dice(ROUND_EVENTS / 2));
+        } while (world.network().releaseChange());
+        world.steps(ROUND_EVENTS / 2);
         for (int i = 0; i < 100 && !requests.stream().allMatch(CompletableFuture::isDone); i++) {
             world.pass(100);
         }
