@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -68,8 +69,9 @@ class SpaceAlarmTest {
         CompletableFuture<Boolean> full = alarm.raiseIfFull(0);
         AsyncDelays delays = ((ServiceSet) test.services()).delays;
 
+        AtomicLong unused = new AtomicLong(QUOTA_BYTES);
         get(delays.until(() -> {
-            test.unusedBytes += QUOTA_BYTES / 8;
+            test.unusedBytes = unused.addAndGet(QUOTA_BYTES / 8);
             return full.isDone();
         }));
 

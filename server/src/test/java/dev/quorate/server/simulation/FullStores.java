@@ -173,8 +173,18 @@ final class FullStores implements AutoCloseable {
         CompletableFuture<?> put = put(world.dice(2) == 0 ? anyReachable() : Objects.requireNonNull(away.life()), 0);
         await("a write ends", put::isDone);
         world.pass(2_000);
-        world.rules().require(!hasAlarm(), "a past state raises no alarm", away.life(), alarmsOf(anyReachable()));
-        world.rules().require(!put.isCompletedExceptionally(), "a write succeeds after a return", away.life(), put);
+        world.rules()
+                .require(
+                        !hasAlarm(),
+                        "a past state raises no alarm",
+                        Long.toHexString(away.id()),
+                        alarmsOf(anyReachable()));
+        world.rules()
+                .require(
+                        !put.isCompletedExceptionally(),
+                        "a write succeeds after a return",
+                        Long.toHexString(away.id()),
+                        put);
         isAway = false;
     }
 

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -77,10 +78,8 @@ class DamageSweepTest {
             assertThat(serve(state)).as(state.name()).isEqualTo(state.content());
             for (Damage damage : damages) {
                 String name = state.name() + ", " + damage;
-                String violation = assertTimeoutPreemptively(HANG, () -> check(state, damage, data), name);
-                if (violation != null) {
-                    violations.add(name + ": " + violation);
-                }
+                assertTimeoutPreemptively(HANG, () -> Optional.ofNullable(check(state, damage, data)), name)
+                        .ifPresent(violation -> violations.add(name + ": " + violation));
             }
             cases += damages.size();
         }
