@@ -37,6 +37,14 @@
   <build>
     <plugins>
       <plugin>
+        <!-- This module is built last, so its tests have both cores. -->
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>2</forkCount>
+          <systemPropertyVariables><quorate.fork>$${surefire.forkNumber}</quorate.fork></systemPropertyVariables> <!-- for FreePort -->
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
@@ -62,22 +70,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- The slow tests mostly wait. -->
-      <id>full</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <forkCount>2</forkCount>
-              <systemPropertyVariables><quorate.fork>$${surefire.forkNumber}</quorate.fork></systemPropertyVariables> <!-- for FreePort -->
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>
