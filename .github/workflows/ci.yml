@@ -8,6 +8,10 @@ permissions:
   contents: read
 jobs:
   ci:
+    strategy:
+      fail-fast: false
+      matrix:
+        stages: [lint, fast simulations, full, packages, builds]
     runs-on: ubuntu-24.04
     container:
       image: golang:1.26-bookworm # dev/install-etcd takes etcd 3.4 from Debian 12
@@ -28,6 +32,6 @@ jobs:
             /opt/etcd-peers
             /root/.m2/repository
             /go/pkg/mod
-          key: ci-${{ hashFiles('**/pom.xml', '**/go.sum', 'dev/install-etcd') }}
-          restore-keys: ci-
-      - run: .ci/run
+          key: ci-${{ matrix.stages }}-${{ hashFiles('**/pom.xml', '**/go.sum', 'dev/install-etcd') }}
+          restore-keys: ci-${{ matrix.stages }}-
+      - run: .ci/run ${{ matrix.stages }}

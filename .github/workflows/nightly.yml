@@ -16,15 +16,17 @@ jobs:
     env:
       ETCD_PEERS: /opt/etcd-peers
       QUORATE_TEST_S3_TOOLS: /opt/s3/bin
+      QUORATE_TEST_JDKS: /usr/lib/jvm/java-17-openjdk-amd64 /opt/jdk-25/lib/jvm
       CACHED: |
         /opt/etcd-peers
         /root/.m2/repository
         /go/pkg/mod
     steps:
       - uses: actions/checkout@v5
-      - run: apt-get update && apt-get install -y openjdk-17-jdk maven iproute2
+      - run: apt-get update && apt-get install -y openjdk-17-jdk maven iproute2 unzip
       - uses: mamba-org/setup-micromamba@v2
       - run: micromamba create -q -y -p /opt/s3 -c conda-forge seaweedfs=4.09 age=1.3.1
+      - run: micromamba create -q -y -p /opt/jdk-25 -c conda-forge openjdk=25
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/cache/restore@v4
         id: cache
