@@ -2,6 +2,7 @@
 package dev.quorate.server.node;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.model.Member;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.node.StoredLog;
@@ -11,6 +12,8 @@ import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.SnapshotMark;
+import dev.quorate.schema.Command;
+import dev.quorate.schema.Commands;
 import dev.quorate.schema.MemberRecords;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,12 +49,30 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
         return log.lastIndex();
     }
 
-    /** Returns the last index without the empty entries that new leaders have appended. */
+    /**
+     * Returns the index of the last entry whose loss would matter. A new leader appends an empty entry, and may raise
+     * the cluster version. A member publishes its name at each startup. A recovered cluster repeats all three by
+     * itself.
+     */
     public long lastWriteIndex() {
-        return log.entries().stream()
-                .reduce((last, next) -> next.data().isEmpty() ? last : next)
-                .map(Entry::index)
-                .orElse(lastIndex());
+        List<Entry> entries = log.entries();
+        int last = entries.size() - 1;
+        while (last > 0 && !isWrite(entries.get(last))) {
+            last--;
+        }
+        return last < 0 ? lastIndex() : entries.get(last).index();
+    }
+
+    private static boolean isWrite(Entry entry) {
+        if (entry.data().isEmpty() || entry.type() != EntryType.NORMAL) {
+            return !entry.data().isEmpty();
+        }
+        try {
+            Command<?> command = Commands.decode(entry.data()).command();
+            return !(command instanceof Command.ClusterVersionSet || command instanceof Command.ClusterMemberAttrSet);
+        } catch (MalformedProtoException e) {
+            return true;
+        }
     }
 
     /** Returns the term of an entry, or of the snapshot with which the log begins. */

@@ -16,6 +16,9 @@ import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.SnapshotMark;
+import dev.quorate.schema.Command;
+import dev.quorate.schema.CommandHeader;
+import dev.quorate.schema.Commands;
 import dev.quorate.schema.MemberRecords;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,6 +174,22 @@ class RaftBootstrapTest {
         assertThat(log.isRemoved(2)).isFalse();
         assertThat(log.isRemoved(3)).isTrue();
         assertThat(log.lastWriteIndex()).isEqualTo(3);
+    }
+
+    @Test
+    void doesNotCountEntriesThatEachClusterWritesByItself() {
+        Bytes version = Commands.encode(CommandHeader.of(1), new Command.ClusterVersionSet("3.7.0"));
+        Bytes name = Commands.encode(CommandHeader.of(2), new Command.ClusterMemberAttrSet(1, "m1", List.of()));
+        SurvivorLog log = survivor(
+                log(
+                        new HardState(2, 0, 2),
+                        change(1, 1, ConfChange.Type.ADD_NODE, 1),
+                        normal(1, 2),
+                        new Entry(2, 3, EntryType.NORMAL, Bytes.EMPTY),
+                        new Entry(2, 4, EntryType.NORMAL, version),
+                        new Entry(2, 5, EntryType.NORMAL, name)),
+                0);
+        assertThat(log.lastWriteIndex()).isEqualTo(2);
     }
 
     @Test
