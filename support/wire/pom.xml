@@ -42,12 +42,12 @@
         <executions>
           <execution><id>messages</id><goals><goal>generate</goal></goals></execution>
           <execution>
-            <!-- Only a test reads this descriptor, to compare the file with the server's own encoding. -->
-            <id>autopilot</id><goals><goal>generate-test</goal></goals>
+            <!-- Only a test reads this descriptor, to compare the files with the server's own encoding. -->
+            <id>server</id><goals><goal>generate-test</goal></goals>
             <configuration>
               <sourceDirectories combine.self="override"><sourceDirectory>../../server/src/main/proto</sourceDirectory></sourceDirectories>
               <javaEnabled>false</javaEnabled>
-              <outputDescriptorFile>${project.build.directory}/autopilot.desc</outputDescriptorFile>
+              <outputDescriptorFile>${project.build.directory}/server.desc</outputDescriptorFile>
             </configuration>
           </execution>
         </executions>

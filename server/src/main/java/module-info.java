@@ -19,10 +19,18 @@ module dev.quorate.server {
     exports dev.quorate.server.config.text;
     exports dev.quorate.server.embed;
     exports dev.quorate.server.offline;
-    exports dev.quorate.server.archive to
-            dev.quorate.ctl;
     exports dev.quorate.server.backup to
             dev.quorate.ctl;
+    exports dev.quorate.server.backup.segment to
+            dev.quorate.ctl;
+    exports dev.quorate.server.backup.store to
+            dev.quorate.ctl;
+    exports dev.quorate.server.timeline to
+            dev.quorate.ctl;
+    exports dev.quorate.server.datadir to
+            dev.quorate.ctl,
+            dev.quorate.dist,
+            dev.quorate.migrate;
 
     uses dev.quorate.api.discovery.ClusterDiscovery;
     uses dev.quorate.api.face.Face;

@@ -7,7 +7,7 @@ import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Output;
 import dev.quorate.ctl.io.Resources;
 import dev.quorate.ctl.io.Timer;
-import dev.quorate.server.boot.DataDir;
+import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.datadir.RecoverRequests.State;
 import java.io.ByteArrayOutputStream;

@@ -60,7 +60,7 @@ public enum ProblemCode {
     CERTIFICATES_EXPIRY("renew it; if it is a CA that is no longer needed, remove it from its file"),
     CERTIFICATES_INVALID("replace the certificate and its key"),
     AUTOPILOT_WAITS("the autopilot continues by itself once the cause is gone"),
-    AUTOPILOT_SPLIT_BRAIN("choose one history. Stop the instances with the other one, move their data dirs to a safe"
+    AUTOPILOT_SPLIT_BRAIN("choose one timeline. Stop the instances with the other one, move their data dirs to a safe"
             + " place, and start them empty"),
     AUTOPILOT_RETAINED_DATA("move that directory to a safe place"),
     AUTOPILOT_NO_REPLACEMENT("use mTLS on the peer ports"),

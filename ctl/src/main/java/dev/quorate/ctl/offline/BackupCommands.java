@@ -9,8 +9,8 @@ import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.print.Display;
 import dev.quorate.ctl.print.Json;
 import dev.quorate.ctl.print.Table;
-import dev.quorate.server.backup.BackupHistories;
-import dev.quorate.server.backup.BackupStore;
+import dev.quorate.server.backup.BackupTimelines;
+import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.offline.BackupFetch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,7 +24,8 @@ final class BackupCommands {
         Flag[] state = {
             Flag.string("time", "", "time to restore, such as \"2026-05-01 14:05\" (local) or 2026-05-01T12:05:00Z"),
             Flag.number("rev", 0, "revision to restore"),
-            Flag.string("history", "", "history to restore, as \"backup list\" prints it")
+            Flag.string("timeline", "", "timeline to restore, as \"backup list\" prints it"),
+            Flag.string("history", "", "deprecated name of --timeline")
         };
         return new Command("backup <subcommand>", "Lists, verifies and fetches scheduled backups")
                 .description("""
@@ -72,8 +73,8 @@ final class BackupCommands {
         Failures.report("", "", () -> {
             try (BackupStore store = open(arguments)) {
                 switch (format) {
-                    case SIMPLE, TABLE -> table(new BackupHistories(store), store.locate(""), console);
-                    case JSON -> json(new BackupHistories(store), new Json(console.out()));
+                    case SIMPLE, TABLE -> table(new BackupTimelines(store), store.locate(""), console);
+                    case JSON -> json(new BackupTimelines(store), new Json(console.out()));
                     default ->
                         throw new ExitException(ExitException.BAD_FEATURE, name + " not supported as output format");
                 }
@@ -81,30 +82,30 @@ final class BackupCommands {
         });
     }
 
-    private static void table(BackupHistories histories, String location, Console console) {
-        Table table = new Table("history", "from", "to", "revisions", "backups", "segments");
-        for (BackupHistories.Span span : histories.spans()) {
+    private static void table(BackupTimelines timelines, String location, Console console) {
+        Table table = new Table("timeline", "from", "to", "revisions", "backups", "segments");
+        for (BackupTimelines.Span span : timelines.spans()) {
             table.row(
-                    Long.toHexString(span.history()),
+                    span.timeline().toString(),
                     time(span.first().millis()),
                     time(span.last().millis()),
                     span.first().revision() + "-" + span.last().revision(),
                     Integer.toString(span.backups()),
                     Integer.toString(span.segments()));
         }
-        if (histories.spans().isEmpty()) {
+        if (timelines.spans().isEmpty()) {
             console.out().println(location + " has no backup with a record");
         } else {
             table.writeBoxed(console.out());
         }
-        histories.faults().forEach(fault -> console.out().println("fault: " + fault));
-        histories.others().forEach(other -> console.out().println("note: " + other));
+        timelines.faults().forEach(fault -> console.out().println("fault: " + fault));
+        timelines.others().forEach(other -> console.out().println("note: " + other));
     }
 
-    private static void json(BackupHistories histories, Json out) {
+    private static void json(BackupTimelines timelines, Json out) {
         out.open("{").name("spans").open("[");
-        for (BackupHistories.Span span : histories.spans()) {
-            out.open("{").text("history", Long.toHexString(span.history()));
+        for (BackupTimelines.Span span : timelines.spans()) {
+            out.open("{").text("history", span.timeline().toString());
             out.text("firstTime", time(span.first().millis()));
             out.text("lastTime", time(span.last().millis()));
             out.number("firstRevision", span.first().revision());
@@ -113,9 +114,9 @@ final class BackupCommands {
             out.name("segments").literal(Integer.toString(span.segments())).close("}");
         }
         out.close("]").name("faults").open("[");
-        histories.faults().forEach(out::textValue);
+        timelines.faults().forEach(out::textValue);
         out.close("]").name("others").open("[");
-        histories.others().forEach(out::textValue);
+        timelines.others().forEach(out::textValue);
         out.close("]").close("}").endLine();
     }
 

@@ -7,12 +7,13 @@ import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.files.DurableFiles;
-import dev.quorate.server.archive.LogMark;
-import dev.quorate.server.backup.BackupHistories;
-import dev.quorate.server.backup.BackupStore;
+import dev.quorate.server.backup.BackupTimelines;
 import dev.quorate.server.backup.RestorePoint;
+import dev.quorate.server.backup.segment.LogMark;
+import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.config.BackupConfig;
 import dev.quorate.server.offline.BackupFetch;
+import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -28,14 +29,14 @@ import org.jspecify.annotations.Nullable;
 final class BackupRestore {
     private final Arguments arguments;
     private final Console console;
-    private final @Nullable Long history;
+    private final @Nullable TimelineId timeline;
     private final @Nullable OffsetDateTime time;
     private volatile boolean interrupted;
     private BackupFetch.@Nullable Step step;
     private Progress progress;
 
     private interface Work {
-        void run(BackupHistories histories, RestorePoint point, Path scratch) throws IOException;
+        void run(BackupTimelines timelines, RestorePoint point, Path scratch) throws IOException;
     }
 
     BackupRestore(Arguments arguments, Console console) {
@@ -45,10 +46,14 @@ final class BackupRestore {
             throw ExitException.badArguments("choose either --time or --rev");
         } else if (arguments.isSet("rev") && arguments.number("rev") < 1) {
             throw ExitException.badArguments("--rev must be at least 1; omit it for the latest state");
-        } else if (arguments.isSet("history") && !arguments.text("history").matches("\\p{XDigit}{1,16}")) {
-            throw ExitException.badArguments("--history must be a hexadecimal ID that \"backup list\" prints");
+        } else if (arguments.isSet("timeline") && arguments.isSet("history")) {
+            throw ExitException.badArguments("--history is an older name of --timeline; pass only one of them");
         }
-        history = arguments.isSet("history") ? Long.parseUnsignedLong(arguments.text("history"), 16) : null;
+        String flag = arguments.isSet("history") ? "history" : "timeline";
+        timeline = TimelineId.parse(arguments.text(flag));
+        if (timeline == null && arguments.isSet(flag)) {
+            throw ExitException.badArguments("--" + flag + " must be a hexadecimal ID that \"backup list\" prints");
+        }
         Instant now = Instant.ofEpochMilli(console.timer().wallMillis());
         time = arguments.isSet("time") ? TypedTime.parse(arguments.text("time"), ZoneId.systemDefault(), now) : null;
         progress = new Progress(console, "fetch");
@@ -62,9 +67,9 @@ final class BackupRestore {
         if (Files.exists(file.toAbsolutePath(), LinkOption.NOFOLLOW_LINKS)) {
             throw new ExitException(ExitException.FAILED, "\"" + file + "\" exists already; name a new file");
         }
-        run(Objects.requireNonNull(file.toAbsolutePath().getParent()), (histories, point, scratch) -> {
-            histories.faults().forEach(this::warn);
-            write(histories, point, file, scratch);
+        run(Objects.requireNonNull(file.toAbsolutePath().getParent()), (timelines, point, scratch) -> {
+            timelines.faults().forEach(this::warn);
+            write(timelines, point, file, scratch);
             console.out().println("Snapshot saved at " + file);
         });
     }
@@ -76,22 +81,22 @@ final class BackupRestore {
         String usual = console.environment().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir"));
         Path parent = Path.of(arguments.isSet("temp-dir") ? arguments.text("temp-dir") : usual);
         LiveHash cluster = arguments.isSet("endpoints") ? new LiveHash(arguments, console) : null;
-        run(parent, (histories, point, scratch) -> {
+        run(parent, (timelines, point, scratch) -> {
             if (cluster != null && time == null) {
                 cluster.prefetch(
                         arguments.isSet("rev")
                                 ? arguments.number("rev")
-                                : end(histories, point).revision());
+                                : end(timelines, point).revision());
             }
             Path file = scratch.resolve("verified.db");
-            LogMark reached = write(histories, point, file, scratch);
-            if (!histories.faults().isEmpty()) {
-                throw new ExitException(ExitException.FAILED, String.join("; ", histories.faults()));
+            LogMark reached = write(timelines, point, file, scratch);
+            if (!timelines.faults().isEmpty()) {
+                throw new ExitException(ExitException.FAILED, String.join("; ", timelines.faults()));
             }
             String result = cluster == null
                     ? "not compared with the cluster, since --endpoints is not given"
                     : cluster.compare(
-                            file, reached.revision(), end(histories, point).revision());
+                            file, reached.revision(), end(timelines, point).revision());
             console.out().println(result);
         });
     }
@@ -107,16 +112,16 @@ final class BackupRestore {
         }
         Failures.report("", "", () -> {
             try (BackupStore store = BackupCommands.open(arguments)) {
-                BackupHistories histories = new BackupHistories(store);
-                RestorePoint point = choose(histories);
-                histories.others().forEach(this::warn); // they may have later writes
+                BackupTimelines timelines = new BackupTimelines(store);
+                RestorePoint point = choose(timelines);
+                timelines.others().forEach(this::warn); // they may have later writes
                 Path scratch = Files.createTempDirectory(parent, "quorate-fetch-");
                 try {
                     console.user().onEnd(() -> {
                         interrupted = true;
                         delete(scratch); // the download may hang, and a second signal skips the finally block
                     });
-                    work.run(histories, point, scratch);
+                    work.run(timelines, point, scratch);
                 } catch (IOException | RuntimeException e) {
                     explain(e, parent);
                     throw e;
@@ -130,13 +135,13 @@ final class BackupRestore {
         });
     }
 
-    private RestorePoint choose(BackupHistories histories) {
+    private RestorePoint choose(BackupTimelines timelines) {
         if (time != null) {
-            return histories.atTime(history, time.toInstant().toEpochMilli());
+            return timelines.atTime(timeline, time.toInstant().toEpochMilli());
         }
         return arguments.isSet("rev")
-                ? histories.atRevision(history, arguments.number("rev"))
-                : histories.latest(history);
+                ? timelines.atRevision(timeline, arguments.number("rev"))
+                : timelines.latest(timeline);
     }
 
     private void explain(Exception failure, Path parent) {
@@ -150,17 +155,17 @@ final class BackupRestore {
         }
     }
 
-    private LogMark write(BackupHistories histories, RestorePoint point, Path file, Path scratch) throws IOException {
+    private LogMark write(BackupTimelines timelines, RestorePoint point, Path file, Path scratch) throws IOException {
         LogMark reached = BackupFetch.write(point, file, scratch, "bbolt", this::show);
         progress.end();
         console.out()
                 .println("restored revision " + reached.revision() + " of " + BackupCommands.time(reached.millis())
-                        + ", history " + Long.toHexString(point.historyId()) + ", from " + point.backup() + " and "
+                        + ", timeline " + point.timelineId() + ", from " + point.backup() + " and "
                         + (reached.index() - point.start().index()) + " log entries")
                 .flush();
         if (time != null
-                && time.toInstant().toEpochMilli() > end(histories, point).millis()) {
-            warn("the history ends before --time: the cluster was idle, or its later writes are not archived");
+                && time.toInstant().toEpochMilli() > end(timelines, point).millis()) {
+            warn("the timeline ends before --time: the cluster was idle, or its later writes are not archived");
         } else if (time != null && time.toInstant().toEpochMilli() - reached.millis() > 60_000) {
             warn("this state is over a minute older than --time: the cluster was idle, or a later leader has archived"
                     + " the next writes without their times; --rev reaches those");
@@ -168,10 +173,10 @@ final class BackupRestore {
         return reached;
     }
 
-    private static LogMark end(BackupHistories histories, RestorePoint point) {
-        return histories.spans().stream()
-                .filter(span -> span.history() == point.historyId())
-                .map(BackupHistories.Span::last)
+    private static LogMark end(BackupTimelines timelines, RestorePoint point) {
+        return timelines.spans().stream()
+                .filter(span -> span.timeline().equals(point.timelineId()))
+                .map(BackupTimelines.Span::last)
                 .reduce(point.start(), (one, other) -> other.index() >= one.index() ? other : one);
     }
 

@@ -9,7 +9,7 @@ import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.migrate.member.DamagedDataException;
 import dev.quorate.server.boot.BootException;
-import dev.quorate.server.boot.DataDir;
+import dev.quorate.server.datadir.DataDir;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -68,7 +68,7 @@ final class LiveHash {
                     + lag);
         } else if (own.hash() != live.hash()) {
             throw failed("the hash at revision " + revision + " differs from the cluster's: check that the location"
-                    + " and --history are those of this cluster, and run \"quoratectl doctor\"; " + lag);
+                    + " and --timeline are those of this cluster, and run \"quoratectl doctor\"; " + lag);
         }
         return "the hash at revision " + revision + " equals the cluster's; " + lag;
     }

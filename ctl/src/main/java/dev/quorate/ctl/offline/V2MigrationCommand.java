@@ -18,7 +18,7 @@ import dev.quorate.migrate.MigrationReport.Reason;
 import dev.quorate.migrate.MigrationResult;
 import dev.quorate.migrate.ProgramTransformer;
 import dev.quorate.migrate.TtlMode;
-import dev.quorate.server.boot.DataDir;
+import dev.quorate.server.datadir.DataDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -12,8 +12,8 @@ import dev.quorate.auth.AuthState;
 import dev.quorate.auth.Identity;
 import dev.quorate.schema.Command;
 import dev.quorate.server.apply.KeyMemory;
-import dev.quorate.server.audit.AuditLog;
 import dev.quorate.server.replication.WriteOrder;
+import dev.quorate.server.runtime.Audit;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -43,7 +43,7 @@ public final class Access implements KeyMemory.Permissions {
     }
 
     public void auditDeniedWatch(KeyRange range, Throwable failure) {
-        AuditLog audit = control.audit();
+        Audit audit = control.audit();
         if (audit != null) {
             audit.addDeniedWatch(caller, control::userOf, range, failure);
         }

@@ -5,8 +5,8 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.auth.RequestRules;
 import dev.quorate.server.apply.MemberState;
-import dev.quorate.server.audit.AuditLog;
 import dev.quorate.server.replication.Replication;
+import dev.quorate.server.runtime.Audit;
 import dev.quorate.server.runtime.Credentials;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
@@ -27,7 +27,7 @@ public record AccessControl(
         Authenticator authenticator,
         RequestRules rules,
         Replication replication,
-        @Nullable AuditLog audit,
+        @Nullable Audit audit,
         ClientCounts clients) {
     public static AccessControl of(
             MemberState state, Replication replication, MemberSettings settings, Environment environment) {

@@ -8,10 +8,10 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.Pools;
-import dev.quorate.server.runtime.ProblemList;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class LogReplay implements AutoCloseable {
                 null,
                 FAULTS,
                 MemoryBudget.ofJvm(),
-                ProblemList.unused());
+                new ProblemList(clock, Metrics.NONE));
     }
 
     /** Applies the entries. The store then has the index of the last one as its mark, and is not flushed. */

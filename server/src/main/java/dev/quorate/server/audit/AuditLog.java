@@ -2,6 +2,7 @@
 package dev.quorate.server.audit;
 
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.platform.Clock;
@@ -11,6 +12,7 @@ import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.rpc.WatchMethods;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
+import dev.quorate.server.runtime.Audit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -35,7 +37,7 @@ import org.slf4j.Logger;
  * <p>Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
-public final class AuditLog implements Runnable {
+public final class AuditLog implements Audit, Runnable {
     static final long PENDING_BYTES_MAX = 16 << 20;
     private static final long INTERVAL_MILLIS = 50;
     private static final int WRITE_CHARS_MAX = 1 << 16;
@@ -93,18 +95,17 @@ public final class AuditLog implements Runnable {
         }
     }
 
-    /**
-     * Adds a line for a watcher that was not created, if it was denied. Does not block.
-     *
-     * @param users returns the user of a caller; empty if there is none or its token is not valid
-     * @param range the watched keys
-     * @param failure why it was not created
-     */
+    @Override
+    public Services decorate(Services services, Function<Caller, String> users) {
+        return AuditedServices.of(services, this, users);
+    }
+
+    @Override
     public void addDeniedWatch(Caller caller, Function<Caller, String> users, KeyRange range, Throwable failure) {
         new CallAudit(this, caller, users).denied(Subject.ofRange(WatchMethods.WATCH, range), failure);
     }
 
-    /** Adds a line for an action of the autopilot, with its subject and its reason as names. */
+    @Override
     public void addAutopilotAction(String action, String subject, String reason) {
         Subject what =
                 new Subject("autopilot/" + action, List.of(), 0, List.of(), 0).withNames(List.of(subject, reason));

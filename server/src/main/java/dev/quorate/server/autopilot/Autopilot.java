@@ -4,7 +4,6 @@ package dev.quorate.server.autopilot;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Clock;
-import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
@@ -12,8 +11,14 @@ import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.runtime.ProblemList;
+import dev.quorate.server.feature.Actions;
+import dev.quorate.server.feature.MemberFeature;
+import dev.quorate.server.feature.MemberFeature.KnownCluster;
+import dev.quorate.server.feature.RestoredMember;
+import dev.quorate.server.problem.ProblemList;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,13 +37,13 @@ import org.jspecify.annotations.Nullable;
  * for (CompletableFuture<?> wait = autopilot.advance(); wait != null; wait = autopilot.advance()) {
  *     wait.join();
  * }
- * MemberAutopilot running = autopilot.attach(memberId, clusterId, member, peers, faults);
  * }</pre>
  *
- * <p>One thread at a time calls {@link #advance}, {@link #close} and {@link #attach}. The rest is thread-safe.
+ * <p>The steps of a {@link MemberFeature} follow. One thread at a time calls {@link #advance}, {@link #close} and
+ * {@link #attach}. The rest is thread-safe.
  */
 @API(status = API.Status.INTERNAL)
-public final class Autopilot implements AutoCloseable {
+public final class Autopilot implements MemberFeature {
     private final LocalInstance self;
     private final Steps steps;
     private final Copies copies;
@@ -79,13 +84,13 @@ public final class Autopilot implements AutoCloseable {
      * @param backup describes a backup of this cluster in the backup location, if there is one
      * @param initial reads the snapshot files that a bootstrap with {@code initial-snapshot} has to compare; null
      *     without that setting
-     * @param remote whether one of them is a bucket
+     * @param listingPause how long to wait before the locations are read again; zero if that costs nothing
      */
     public record SnapshotFiles(
             @Nullable SnapshotFormat format,
             Supplier<Optional<String>> backup,
             @Nullable InitialSnapshots initial,
-            boolean remote) {}
+            Duration listingPause) {}
 
     /**
      * Reads the record of the instance, or stores a random id in an empty directory.
@@ -127,10 +132,14 @@ public final class Autopilot implements AutoCloseable {
         return self.stored();
     }
 
-    /** Returns whether the given revision lies in the gap that a recovery has left when it raised the revision. */
-    public boolean hasSkipped(long revision) {
+    @Override
+    public Optional<KnownCluster> cluster() {
         Instance own = self.stored();
-        return own != null && own.history().hasSkipped(revision);
+        return Optional.of(
+                own == null
+                        ? new KnownCluster(0, 0, List.of(), List.of())
+                        : new KnownCluster(
+                                own.id(), own.clusterId(), own.founder() ? own.members() : List.of(), own.members()));
     }
 
     /** Names the copies that take up space in the data directory, and says whether they may be deleted. Blocks. */
@@ -138,21 +147,31 @@ public final class Autopilot implements AutoCloseable {
         return Sentences.spaceOfCopies(copies.decide(null));
     }
 
-    /** Creates the autopilot of a member that has loaded its data. Called before its peer transport starts. */
-    public MemberAutopilot attach(
-            long memberId, long clusterId, dev.quorate.server.app.Member member, Peers peers, FaultHandler faults) {
-        steps.adopt(memberId, clusterId, member.membership().member(memberId));
-        MemberAutopilot pilot = new MemberAutopilot(parts, member, peers, faults);
-        running = pilot;
-        return pilot;
+    @Override
+    public void attach(RestoredMember restored) {
+        var member = restored.member();
+        long id = member.settings().memberId();
+        steps.adopt(id, member.settings().clusterId(), member.membership().member(id));
+        running = new MemberAutopilot(
+                parts,
+                member,
+                restored.ports().peers(),
+                restored.ports().environment().faults());
     }
 
-    /** Called when the member serves clients. Only then does {@code quoratectl recover} report its success. */
-    public void announceReady() {
+    @Override
+    public CompletableFuture<?> join(CompletableFuture<Void> published) {
+        return Objects.requireNonNull(running).start(published);
+    }
+
+    /** Only now does {@code quoratectl recover} report its success. */
+    @Override
+    public void ready() {
         repair.announceReady();
     }
 
     /** Records a removal or a corruption, so that the next start joins again. Returns the failure to report. */
+    @Override
     public Throwable onFailure(Throwable cause) {
         if (running != null && self.isWaiting()) {
             return cause; // an earlier failure has given up the id already

@@ -8,7 +8,7 @@ import dev.quorate.server.autopilot.decision.OldDataDecision;
 import dev.quorate.server.autopilot.decision.RecoveryDecision;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.timeline.Position;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,14 +53,14 @@ final class Copies {
         Position latest =
                 store.holdsData() && (!own.isMarkedCorrupt() || isIntact(null)) ? endOf(null) : Position.START;
         IntactCopy found = own.stage() == Stage.REJOINING && latest.index() > 0
-                ? new IntactCopy(null, own.history(), latest)
+                ? new IntactCopy(null, own.lineage(), latest)
                 : null;
         boolean hasOwnLog = latest.index() > 0;
         for (Map.Entry<String, Bytes> entry : aside.entrySet()) {
             Instance record = Instance.tryDecode(entry.getValue());
             if (record != null && record.hasData()) {
-                IntactCopy copy = new IntactCopy(entry.getKey(), record.history(), endOf(entry.getKey()));
-                Position lead = copy.leadOver(own.history(), latest).orElse(null);
+                IntactCopy copy = new IntactCopy(entry.getKey(), record.lineage(), endOf(entry.getKey()));
+                Position lead = copy.leadOver(own.lineage(), latest).orElse(null);
                 if (lead != null && hasOwnLog && RecoveryDecision.outranksAllCopies(store.readLog())) {
                     break;
                 } else if (lead != null && (!(forRecovery || record.isMarkedCorrupt()) || isIntact(entry.getKey()))) {
@@ -114,17 +114,17 @@ final class Copies {
     /** Returns the data that the last check has found, if its log goes further than this instance's own. */
     Optional<IntactCopy> laterThan(Position ownEnd) {
         return Optional.ofNullable(best)
-                .filter(copy -> copy.leadOver(self.now().history(), ownEnd).isPresent());
+                .filter(copy -> copy.leadOver(self.now().lineage(), ownEnd).isPresent());
     }
 
     /**
-     * Returns the last entry that the data of {@link #laterThan} shares with the current history; null if there is no
+     * Returns the last entry that the data of {@link #laterThan} shares with the current lineage; null if there is no
      * such data.
      */
     @Nullable
     Position endLaterThan(Position ownEnd) {
         IntactCopy copy = best;
-        return copy == null ? null : copy.leadOver(self.now().history(), ownEnd).orElse(null);
+        return copy == null ? null : copy.leadOver(self.now().lineage(), ownEnd).orElse(null);
     }
 
     /**
@@ -138,7 +138,7 @@ final class Copies {
                 .forEach((place, record) -> decisions.put(
                         place,
                         OldDataDecision.of(
-                                Instance.tryDecode(record), self.now().history(), isRemoved)));
+                                Instance.tryDecode(record), self.now().lineage(), isRemoved)));
         return decisions;
     }
 

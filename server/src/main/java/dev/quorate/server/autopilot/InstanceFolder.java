@@ -10,16 +10,17 @@ import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.Snapshot;
-import dev.quorate.server.autopilot.state.History;
 import dev.quorate.server.autopilot.state.Instance;
-import dev.quorate.server.backup.HistoryFile;
+import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.MemberCheck;
 import dev.quorate.server.datadir.Mounts;
 import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.datadir.RecoveredLog;
-import dev.quorate.server.node.Position;
 import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.io.TimelineFile;
 import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class InstanceFolder implements InstanceStore, AutoCloseable {
-    private static final String RECORD = "autopilot";
+    private static final String RECORD = DataDir.AUTOPILOT_RECORD;
     private static final String REMOVED = "member.removed";
     private static final String RETAINED = "member.retained";
 
@@ -165,8 +167,8 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     }
 
     @Override
-    public HistoryFile backupHistory() {
-        return new HistoryFile(member);
+    public TimelineFile timeline() {
+        return new TimelineFile(member);
     }
 
     @Override
@@ -192,23 +194,18 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
         unlock = locking.get(); // installs the new files
     }
 
-    /** Records a forced recovery without the autopilot, if the directory has a record. The cluster id stays. */
-    public static void recordFork(Path data, SurvivorLog log, long index) {
+    /** Records a forced recovery without the autopilot, if the directory has a readable record. */
+    public static void updateLineage(Path data, UnaryOperator<Lineage> change) {
         Path file = data.resolve("member").resolve(RECORD);
         try {
             Instance stored = Files.exists(file) ? Instance.tryDecode(RecordFile.read(file)) : null;
             if (stored != null) {
-                History forked = stored.history().forkedAt(log, index, stored.clusterId());
-                RecordFile.write(file, stored.with(forked).encode());
+                RecordFile.write(
+                        file, stored.with(change.apply(stored.lineage())).encode());
             }
         } catch (IOException e) {
             throw new AutopilotException("cannot record force-new-cluster in " + file + ": " + FailureText.of(e));
         }
-    }
-
-    /** Returns whether a data directory has run with the autopilot. */
-    public static boolean hasRecord(Path data) {
-        return Files.exists(data.resolve("member").resolve(RECORD));
     }
 
     @Override

@@ -5,10 +5,10 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.snapshot.SnapshotImage;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.raft.node.StoredLog;
-import dev.quorate.server.backup.HistoryFile;
 import dev.quorate.server.datadir.RecoverRequests;
-import dev.quorate.server.node.Position;
 import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.io.TimelineFile;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.function.BiFunction;
@@ -42,8 +42,8 @@ public interface InstanceStore {
 
     RecoverRequests requests();
 
-    /** Reads the history under which the log is backed up. Called only before the member starts. */
-    HistoryFile backupHistory();
+    /** Reads the timeline of the log. Called only before the member starts. */
+    TimelineFile timeline();
 
     /** Replaces the record and the Raft log together. The new log has the ids of the record. */
     void replaceLog(Bytes record, SurvivorLog old, StoredLog next);

@@ -3,11 +3,11 @@ package dev.quorate.server.autopilot;
 
 import dev.quorate.api.model.Member;
 import dev.quorate.server.autopilot.decision.IdentityDecision;
-import dev.quorate.server.autopilot.state.History;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.timeline.Lineage;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -90,11 +90,11 @@ final class LocalInstance {
     }
 
     /**
-     * Copies the forks from the history of another member of this cluster. This instance lacks them if it has joined
+     * Copies the forks from the lineage of another member of this cluster. This instance lacks them if it has joined
      * without the autopilot.
      */
-    synchronized void learnForks(History known) {
-        if (known.forks().size() > now().history().forks().size()) {
+    synchronized void learnForks(Lineage known) {
+        if (known.forks().size() > now().lineage().forks().size()) {
             write(now().with(known.endingAt(null)));
         }
     }

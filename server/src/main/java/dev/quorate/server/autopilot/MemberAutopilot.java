@@ -21,19 +21,17 @@ import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
-import dev.quorate.server.node.Position;
 import dev.quorate.server.replication.Replication;
+import dev.quorate.server.timeline.Position;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** The autopilot of a running member. It answers other instances, and looks for its cluster while it has no leader. */
-@API(status = API.Status.INTERNAL)
-public final class MemberAutopilot {
+final class MemberAutopilot {
     private static final int ELECTIONS_UNTIL_SETTLED = 5; // without a leader; see JoinDecision.withoutLeader
 
     /** How often the member decides again whether to delete the old data that it has set aside. */
@@ -79,25 +77,19 @@ public final class MemberAutopilot {
     }
 
     /**
-     * Starts the work in the background, and publishes the member. Called after the member has started Raft.
+     * Starts the work in the background. Called after the member has started Raft.
      *
      * @return completes when the member has caught up and, if it is a seed, votes
      */
-    public CompletableFuture<Void> start() {
+    CompletableFuture<Void> start(CompletableFuture<Void> published) {
         Replication replication = member.replication();
         MembershipReconciler leading = new MembershipReconciler(self, seeds, notices, ports, member);
         duties = leading;
-        CompletableFuture<Void> published = member.publish();
         long millis = Math.max(1, self.electionMillis() / TICKS_PER_ELECTION);
         ports.timer()
                 .scheduleWithFixedDelay(
                         () -> tick(replication, leading, published), millis, millis, TimeUnit.MILLISECONDS);
         return CompletableFuture.allOf(published, voting);
-    }
-
-    /** Returns the members that the first entries of the log must add. Only a founder writes those entries itself. */
-    public List<Member> founders() {
-        return own.founder() ? own.members() : List.of();
     }
 
     private boolean hasLeader(ConsensusStatus status) {
@@ -121,7 +113,7 @@ public final class MemberAutopilot {
                 end == null ? null : member.replication().consensus().status();
         long leader = status != null && hasLeader(status) ? status.leaderId() : 0;
         return new Report(
-                now.in(Stage.MEMBER, now.history().endingAt(end), membership.members(), false, now.repair()),
+                now.in(Stage.MEMBER, now.lineage().endingAt(end), membership.members(), false, now.repair()),
                 new Report.Status(
                         leader != 0, applying, false, true, leader, end == null ? null : copies.endLaterThan(end)));
     }
@@ -132,7 +124,7 @@ public final class MemberAutopilot {
             boolean rejoins = asking.stage() == Stage.REJOINING;
             boolean belongs = asking.clusterId() == 0
                     || (rejoins
-                            ? self.now().history().contains(asking.history())
+                            ? self.now().lineage().contains(asking.lineage())
                             : asking.clusterId() == own.clusterId());
             boolean removed = belongs && membership.isRemoved(asking.id());
             MembershipReconciler leading = duties;

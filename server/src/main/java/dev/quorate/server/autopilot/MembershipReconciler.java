@@ -18,6 +18,7 @@ import dev.quorate.server.autopilot.state.Obstacle;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.config.AutopilotConfig;
 import dev.quorate.server.config.PeerConfig;
+import dev.quorate.server.feature.Actions;
 import dev.quorate.server.replication.Replication;
 import java.util.HashSet;
 import java.util.List;
@@ -87,7 +88,7 @@ final class MembershipReconciler {
         reported.add(other.name());
         agreedElsewhere |= self.hasAgreed(other);
         if (other.lists(self.now().id()) && member.membership().member(other.id()) != null) {
-            self.learnForks(other.history());
+            self.learnForks(other.lineage());
         }
         AutopilotDecision now = view;
         if (now == null || (other.stage() != Stage.EMPTY && other.stage() != Stage.REJOINING)) {

@@ -9,7 +9,7 @@ import dev.quorate.log.Logs;
 import dev.quorate.server.autopilot.decision.WaitDecision;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
-import dev.quorate.server.runtime.ProblemList;
+import dev.quorate.server.problem.ProblemList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

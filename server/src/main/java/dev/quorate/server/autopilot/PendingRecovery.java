@@ -12,8 +12,8 @@ import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
-import dev.quorate.server.node.Position;
 import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.timeline.Position;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -86,7 +86,7 @@ final class PendingRecovery {
     }
 
     private static Position endOf(SurvivorLog log) {
-        return Position.of(log, log.lastIndex());
+        return log.positionOf(log.lastIndex());
     }
 
     static Trigger triggerOf(Request request) {

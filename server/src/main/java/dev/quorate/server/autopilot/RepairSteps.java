@@ -23,22 +23,23 @@ import dev.quorate.schema.ConfStateRecord;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.RevisionKeys;
 import dev.quorate.server.app.LogReplay;
-import dev.quorate.server.archive.LogMark;
-import dev.quorate.server.autopilot.state.History;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.backup.BackupCatalog;
 import dev.quorate.server.backup.BackupContent;
-import dev.quorate.server.backup.BackupHistory;
 import dev.quorate.server.backup.BackupOrigin;
 import dev.quorate.server.backup.BackupOwner;
 import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.backup.RestorePoint;
+import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
+import dev.quorate.server.feature.Actions;
 import dev.quorate.server.node.SurvivorLog;
 import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.transfer.StoreReplacement;
 import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.io.IOException;
@@ -111,7 +112,7 @@ final class RepairSteps {
     private void bump() {
         steps.restartLog(store.withStore((engine, log) -> {
             SurvivorLog whole = Objects.requireNonNull(log);
-            List<History.Fork> forks = self.now().history().forks();
+            List<Lineage.Fork> forks = self.now().lineage().forks();
             long certain = Math.max(whole.applied(), forks.get(forks.size() - 1).commitIndex());
             apply(engine, whole, whole.applied(), certain);
             // The entries after the commit index may be uncommitted. The old cluster may have given their revisions to
@@ -121,7 +122,7 @@ final class RepairSteps {
             // Responding deletes the request. That happens while the record still names the repair, so the request
             // cannot start a second recovery.
             respond(State.WORKING, "raising the revision");
-            return startHistory(
+            return raiseRevision(
                     engine,
                     whole.lastIndex(),
                     whole.termOf(whole.lastIndex()),
@@ -132,7 +133,7 @@ final class RepairSteps {
 
     /** Completes the response to a recovery, which may have begun before a restart. Thread-safe. */
     void announceReady() {
-        if (store.requests().isWorking() && !self.now().history().forks().isEmpty()) {
+        if (store.requests().isWorking() && !self.now().lineage().forks().isEmpty()) {
             respond(
                     State.DONE,
                     "Recovered, as cluster " + Long.toHexString(self.now().clusterId())
@@ -152,12 +153,14 @@ final class RepairSteps {
             }
         });
         try (SnapshotFile file = VerifiedSnapshots.open(Objects.requireNonNull(format), path)) {
-            BackupHistory history = store.backupHistory().get();
-            BackupOrigin origin = new BackupOrigin(history, BackupOwner.ofSeeds(self.config()), millis, false);
             steps.endExport(
-                    history.id() == 0
-                            ? BackupCatalog.describe(path, file, format, KnownSnapshot.Kind.PROTECTED)
-                            : BackupCatalog.beside(path, format).addRecord(name, origin));
+                    store.timeline().get() instanceof Timeline timeline
+                            ? BackupCatalog.beside(path, format)
+                                    .addRecord(
+                                            name,
+                                            new BackupOrigin(
+                                                    timeline, BackupOwner.ofSeeds(self.config()), millis, false))
+                            : BackupCatalog.describe(path, file, format, KnownSnapshot.Kind.PROTECTED));
         } catch (IOException e) {
             throw new AutopilotException("cannot write the record of " + path + ": " + FailureText.of(e));
         }
@@ -171,7 +174,7 @@ final class RepairSteps {
         loggedNanos = ports.clock().monotonicNanos();
         LOG.atInfo().addKeyValue("path", known.path()).log("restoring the initial snapshot");
         long index = own.members().size(); // as if the log had one entry for each founder
-        store.backupHistory().set(known.restoredHistory());
+        store.timeline().set(known.restoredAncestry());
         steps.restartLog(store.withStore((engine, log) -> {
             install(engine, known, index);
             Set<Long> formerIds = new TreeSet<>(known.content().memberIds());
@@ -190,7 +193,7 @@ final class RepairSteps {
                 batch.put(Buckets.MEMBERS, MemberRecords.key(founder.id()), MemberRecords.encode(founder));
             }
             engine.write(batch, index);
-            return startHistory(engine, index, 1, new HardState(1, 0, index));
+            return raiseRevision(engine, index, 1, new HardState(1, 0, index));
         }));
         ports.actions()
                 .report(Actions.Kind.RESTORE, known.path(), "all seeds are empty, and this is the latest snapshot");
@@ -293,7 +296,7 @@ final class RepairSteps {
      * Raises the revision, marks all earlier ones as compacted, and returns a log that begins at the store. No log
      * entry makes this change, so all other members have to receive a snapshot.
      */
-    private SurvivorLog startHistory(StorageEngine engine, long index, long term, HardState state) {
+    private SurvivorLog raiseRevision(StorageEngine engine, long index, long term, HardState state) {
         Membership rows = Membership.restore(engine);
         ConfState members = ConfState.of(idsOf(rows, false), idsOf(rows, true));
         long next = nextRevision(engine);

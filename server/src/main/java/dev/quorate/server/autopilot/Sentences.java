@@ -24,7 +24,7 @@ import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.timeline.Position;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Optional;
@@ -247,7 +247,7 @@ final class Sentences {
     static Problem splitBrain(Instance own, Instance other) {
         return ProblemCode.AUTOPILOT_SPLIT_BRAIN.of(
                 other.name(),
-                "there is a split brain: a forced recovery or a restore separates the history of this instance"
+                "there is a split brain: a forced recovery or a restore separates the timeline of this instance"
                         + " (cluster id " + Long.toHexString(own.clusterId()) + ") from that of " + other.name() + " ("
                         + Long.toHexString(other.clusterId()) + "), and each may have writes that the other lacks");
     }

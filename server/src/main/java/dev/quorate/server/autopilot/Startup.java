@@ -17,11 +17,10 @@ import dev.quorate.server.autopilot.state.Obstacle;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.BackupOwner;
-import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.datadir.RecoverRequests.Request;
-import dev.quorate.server.node.Position;
 import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.timeline.Position;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -33,8 +32,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,8 +39,10 @@ import org.jspecify.annotations.Nullable;
  * Runs the phase before Raft starts, in which an instance bootstraps a cluster, asks to join one, or is recovered.
  *
  * <p>It works in rounds: ask the seeds, decide, and let {@link Steps} carry the decision out. The process may end at
- * any point, and the next start goes on from the record. The rounds run on the starting thread; only {@link #answer}
- * and {@link #state} are also called by other threads.
+ * any point, and the next start goes on from the record.
+ *
+ * <p>Only the starting thread runs the rounds. Other threads answer calls: they read volatile values, and share the
+ * monitor with {@link #decide}, so that no call is answered between a decision and its record.
  */
 final class Startup implements AutoCloseable {
     /**
@@ -55,8 +54,37 @@ final class Startup implements AutoCloseable {
     /** For this long after its last call, an instance with data prevents a bootstrap. */
     private static final int CALLER_ELECTIONS = 10;
 
-    private static final long BUCKET_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final KnownData NO_FILES = new KnownData(List.of(), Optional.empty(), false, List.of());
+    /** What {@link #advance} does next. */
+    private enum Phase {
+        /** Repairs the data, and looks for a request to recover. */
+        BEGIN,
+        /** A member has asked once whether it was removed while it was away, and reads the answers. */
+        ASKED_ONCE,
+        /** The peer port is open, and the next round of calls is due. */
+        PAUSED,
+        /** Decides on the answers of a round. */
+        ASKED,
+        /** The wait is over and the peer port is closed. A repair may be due. */
+        LEAVING
+    }
+
+    /**
+     * The end of this instance's log. It is read only when a recovery makes it matter.
+     *
+     * @param reported what the other instances are told; null until the log was read
+     * @param proven what is stored with the data when it is set aside; null unless the log was readable
+     */
+    private record LogEnd(
+            @Nullable Position reported, @Nullable Position proven) {
+        static final LogEnd UNREAD = new LogEnd(null, null);
+
+        /** A corrupt or missing log counts as empty, so the instance joins any recovery. Its data is then retained. */
+        static final LogEnd UNREADABLE = new LogEnd(Position.START, null);
+
+        static LogEnd at(Position end) {
+            return new LogEnd(end, end);
+        }
+    }
 
     private final Autopilot.Parts parts;
     private final LocalInstance self;
@@ -65,19 +93,16 @@ final class Startup implements AutoCloseable {
     private final SeedCalls calls;
     private final Notices notices;
     private final Autopilot.Ports ports;
-    private final Autopilot.SnapshotFiles files;
-    private long readNanos; // when the files were last read
+    private final SeedFiles files;
     private final RepairSteps repair;
-    private Supplier<@Nullable CompletableFuture<?>> next = this::begin;
+    private Phase phase = Phase.BEGIN;
+    private CompletableFuture<Survey> answers = new CompletableFuture<>(); // of the last round
     private @Nullable PeerTransport port;
     private JoinDecision.Memory memory = JoinDecision.Memory.NONE;
     private long listenMillis; // when the peer port was opened, or the pending recovery began
     private boolean toldFounderEmpty; // during this round; guarded by this
-    private volatile KnownData knownFiles = NO_FILES;
     private volatile @Nullable PendingRecovery recovery;
-    // The end of the log, as reported to other instances; null until a recovery requires it.
-    private volatile @Nullable Position logEnd;
-    private boolean hasReadLog; // false if logEnd is a placeholder for a corrupt or missing log
+    private volatile LogEnd logEnd = LogEnd.UNREAD;
 
     Startup(Autopilot.Parts parts, RepairSteps repair, Autopilot.SnapshotFiles files) {
         this.parts = parts;
@@ -87,7 +112,7 @@ final class Startup implements AutoCloseable {
         calls = parts.calls();
         notices = parts.notices();
         ports = parts.ports();
-        this.files = files;
+        this.files = new SeedFiles(self, files, ports.clock());
         this.repair = repair;
         calls.reportWith(this::state);
     }
@@ -95,7 +120,16 @@ final class Startup implements AutoCloseable {
     /** See {@link Autopilot#advance}. */
     @Nullable
     CompletableFuture<?> advance() {
-        return next.get();
+        return switch (phase) {
+            case BEGIN -> begin();
+            case ASKED_ONCE -> {
+                leaveIfTold(answers.join());
+                yield listen();
+            }
+            case PAUSED -> beginRound();
+            case ASKED -> endRound(answers.join());
+            case LEAVING -> leave();
+        };
     }
 
     // ---------------------------------------------------------------- rounds
@@ -103,7 +137,7 @@ final class Startup implements AutoCloseable {
     private @Nullable CompletableFuture<?> begin() {
         repair.run();
         memory = JoinDecision.Memory.NONE;
-        logEnd = null;
+        logEnd = LogEnd.UNREAD;
         Optional<Request> request = ports.store().requests().pending();
         if (request.isPresent()) {
             beginRecovery(PendingRecovery.triggerOf(request.get()));
@@ -113,15 +147,11 @@ final class Startup implements AutoCloseable {
         if (recovery == null && self.isForcing()) {
             beginRecovery(Trigger.FLAG);
         }
-        readFiles(false);
+        files.read(false);
         if (recovery != null || self.stored() == null || (isWaiting() && !self.hasMoved())) {
             return listen();
         }
-        return ask(
-                survey -> { // a member asks once whether it was removed while it was away
-                    leaveIfTold(survey);
-                    return listen();
-                });
+        return ask(Phase.ASKED_ONCE);
     }
 
     private boolean isWaiting() {
@@ -147,42 +177,44 @@ final class Startup implements AutoCloseable {
 
     private synchronized CompletableFuture<?> beginRound() {
         toldFounderEmpty = false;
-        return ask(this::endRound);
+        return ask(Phase.ASKED);
     }
 
-    private CompletableFuture<?> ask(Function<Survey, @Nullable CompletableFuture<?>> then) {
+    private CompletableFuture<?> ask(Phase next) {
         PendingRecovery pending = recovery;
-        CompletableFuture<Survey> answers = new CompletableFuture<>();
-        next = () -> then.apply(answers.join());
+        phase = next;
+        answers = new CompletableFuture<>();
         calls.survey(pending == null ? List.of() : pending.unlistedUrls(), answers::complete);
         return answers;
     }
 
     private CompletableFuture<?> endRound(Survey survey) {
-        readFiles(survey.areAllEmpty(self.now()));
+        files.read(survey.areAllEmpty(self.now()));
         decide(survey);
         if (recovery == null && isWaiting()) {
             ports.store().requests().pending().map(PendingRecovery::triggerOf).ifPresent(this::beginRecovery);
         }
         if (isWaiting()) {
             reportWait(survey);
-            return after(self.electionMillis() / 3, this::beginRound);
+            return after(self.electionMillis() / 3, Phase.PAUSED);
         }
         notices.endWait();
         close();
-        return after(0, () -> {
-            repair.run();
-            if (self.isWaiting()) {
-                return begin(); // an instance that has exported its data looks for a new cluster
-            }
-            copies.check(false); // the data may have been set aside or recovered
-            return null;
-        });
+        return after(0, Phase.LEAVING);
     }
 
-    private CompletableFuture<?> after(long millis, Supplier<@Nullable CompletableFuture<?>> then) {
+    private @Nullable CompletableFuture<?> leave() {
+        repair.run();
+        if (self.isWaiting()) {
+            return begin(); // an instance that has exported its data looks for a new cluster
+        }
+        copies.check(false); // the data may have been set aside or recovered
+        return null;
+    }
+
+    private CompletableFuture<?> after(long millis, Phase next) {
         CompletableFuture<Void> pause = new CompletableFuture<>();
-        next = then;
+        phase = next;
         ports.timer().schedule(() -> pause.complete(null), millis, TimeUnit.MILLISECONDS);
         return pause;
     }
@@ -198,7 +230,6 @@ final class Startup implements AutoCloseable {
 
     // ---------------------------------------------------------------- decisions
 
-    /** Synchronized, so that no call is answered between a decision and the record that follows from it. */
     private synchronized void decide(Survey survey) {
         PendingRecovery pending = recovery;
         if (pending == null) {
@@ -239,10 +270,10 @@ final class Startup implements AutoCloseable {
                 steps.enterFounding(founder.clusterId(), founder.members(), founder.repair());
             }
             case START -> steps.startAsFounder();
-            case JOIN -> steps.join(Objects.requireNonNull(result.seed()), hasReadLog ? logEnd : null);
+            case JOIN -> steps.join(Objects.requireNonNull(result.seed()), logEnd.proven);
         }
         if (result.action() == Action.FOUND || result.action() == Action.FOLLOW || result.action() == Action.JOIN) {
-            logEnd = null; // that log is set aside now
+            logEnd = LogEnd.UNREAD; // that log is set aside now
             if (self.now().stage() == Stage.FOUNDING) {
                 decideJoin(survey); // the same answers may confirm the founding
             }
@@ -259,12 +290,10 @@ final class Startup implements AutoCloseable {
     }
 
     private JoinDecision observe(Survey survey) {
-        if (logEnd == null && survey.reportsForkOf(self.now().history())) {
-            // A corrupt or missing log counts as empty, so the instance joins any recovery. Its data is then retained.
+        if (logEnd.reported == null && survey.reportsForkOf(self.now().lineage())) {
             boolean isReadable = !self.now().isMarkedCorrupt() || copies.isOwnDataIntact();
             SurvivorLog log = isReadable ? ports.store().readLog() : null;
-            hasReadLog = log != null;
-            logEnd = log == null ? Position.START : Position.of(log, log.lastWriteIndex());
+            logEnd = log == null ? LogEnd.UNREADABLE : LogEnd.at(log.positionOf(log.lastWriteIndex()));
         }
         return new JoinDecision(state().instance(), self.seeds(), survey);
     }
@@ -278,15 +307,14 @@ final class Startup implements AutoCloseable {
     }
 
     private void beginRecovery(Trigger trigger) {
-        PendingRecovery pending = PendingRecovery.begin(trigger, parts, files.format() != null);
+        PendingRecovery pending = PendingRecovery.begin(trigger, parts, files.hasFormat());
         if (pending != null) {
             SurvivorLog log = pending.log();
             if (log != null && (self.stored() == null || self.now().stage() == Stage.MEMBER)) {
                 steps.adopt(log.memberId(), log.clusterId(), log.rows().member(log.memberId()));
             }
             if (log != null && !self.now().isMarkedCorrupt()) {
-                hasReadLog = true;
-                logEnd = Position.of(log, log.lastIndex());
+                logEnd = LogEnd.at(log.positionOf(log.lastIndex()));
             }
             listenMillis = calls.millis();
             recovery = pending;
@@ -321,15 +349,16 @@ final class Startup implements AutoCloseable {
     private Report state() {
         PendingRecovery pending = recovery;
         Instance own = self.now();
+        Position end = logEnd.reported;
         return new Report(
-                own.with(own.history().endingAt(logEnd)),
+                own.with(own.lineage().endingAt(end)),
                 new Report.Status(
                         false,
                         true,
                         pending != null && pending.mayForce(),
                         true,
                         0,
-                        copies.endLaterThan(Objects.requireNonNullElse(logEnd, Position.START))));
+                        copies.endLaterThan(Objects.requireNonNullElse(end, Position.START))));
     }
 
     private synchronized CompletionStage<Bytes> answer(Bytes request) {
@@ -341,27 +370,6 @@ final class Startup implements AutoCloseable {
         });
     }
 
-    /**
-     * Reads the files that an empty seed has to report. Snapshots take long, and a bucket may hang, so both are read
-     * only for a bootstrap. Each request to a bucket has a price, so it is not read in every round.
-     */
-    private void readFiles(boolean allSeedsEmpty) {
-        Instance own = self.stored();
-        InitialSnapshots initial = files.initial();
-        if (own == null || own.stage() != Stage.EMPTY || !self.isSeed()) {
-            knownFiles = NO_FILES;
-        } else if (!allSeedsEmpty && (initial != null || files.remote())) {
-            knownFiles = new KnownData(List.of(), Optional.empty(), true, List.of());
-        } else if (!files.remote()
-                || knownFiles.unread()
-                || ports.clock().monotonicNanos() - readNanos >= BUCKET_PAUSE_NANOS) {
-            knownFiles = initial == null
-                    ? new KnownData(List.of(), files.backup().get(), false, List.of())
-                    : new KnownData(List.of(), Optional.empty(), false, initial.find());
-            readNanos = ports.clock().monotonicNanos();
-        }
-    }
-
     /** If this instance is empty, adds to its report the data that a bootstrap would have to include. */
     private Report withKnownData(Report own) {
         if (own.instance().stage() != Stage.EMPTY) {
@@ -370,7 +378,7 @@ final class Startup implements AutoCloseable {
         List<Instance> callers = Stream.concat(calls.callers(CALLER_ELECTIONS).stream(), Stream.of(own))
                 .map(Report::instance)
                 .toList();
-        KnownData read = knownFiles;
+        KnownData read = files.known();
         KnownData known = new KnownData(callers, read.backup(), read.unread(), read.files());
         List<KnownSnapshot> snapshots = known.objection() == Obstacle.Kind.SNAPSHOTS ? known.snapshots() : List.of();
         return own.asResponse(false, new Obstacle(known.objection(), Sentences.objection(known), snapshots));

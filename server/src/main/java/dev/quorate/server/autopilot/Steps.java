@@ -10,7 +10,6 @@ import dev.quorate.server.autopilot.decision.BootstrapDecision;
 import dev.quorate.server.autopilot.decision.IdentityDecision;
 import dev.quorate.server.autopilot.decision.IntactCopy;
 import dev.quorate.server.autopilot.decision.OldDataDecision;
-import dev.quorate.server.autopilot.state.History;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.autopilot.state.Repair;
@@ -18,9 +17,11 @@ import dev.quorate.server.autopilot.state.Repair.Step;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.feature.Actions;
 import dev.quorate.server.node.SurvivorLog;
 import dev.quorate.server.runtime.MemberSettings;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Position;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -83,11 +84,11 @@ final class Steps {
             List<Instance> copies = store.readAside().entrySet().stream()
                     .map(copy -> decode(copy.getKey(), copy.getValue()))
                     .toList();
-            History history = IdentityDecision.withoutRecord(copies);
+            Lineage lineage = IdentityDecision.withoutRecord(copies);
             if (!copies.isEmpty()) {
                 LOG.atWarn().addKeyValue("copies", store.readAside().keySet()).log(Sentences.ONLY_COPIES);
             }
-            drawId(history, history.clusterId() == 0 ? IdentityDecision.exportAmong(copies) : Repair.NONE);
+            drawId(lineage, lineage.clusterId() == 0 ? IdentityDecision.exportAmong(copies) : Repair.NONE);
         }
         if (self.hasMoved() && !move(self.now())) {
             self.setForcing(false); // only quoratectl recover may continue a cluster at new addresses
@@ -135,7 +136,7 @@ final class Steps {
             case KEEP -> self.write(old.withSelf(self.member(old.id())));
             case GIVE_UP -> {
                 if (old.stage() == Stage.EMPTY || old.stage() == Stage.REJOINING) {
-                    drawId(old.history(), old.repair());
+                    drawId(old.lineage(), old.repair());
                 } else {
                     LOG.warn("the peer URL of this learner has changed, so it joins as a new member");
                     leave();
@@ -188,7 +189,7 @@ final class Steps {
             }
         }
         self.write(new Instance(
-                self.member(memberId), Stage.MEMBER, History.of(clusterId), List.of(), false, "", false, Repair.NONE));
+                self.member(memberId), Stage.MEMBER, Lineage.of(clusterId), List.of(), false, "", false, Repair.NONE));
     }
 
     // ---------------------------------------------------------------- bootstrap and join
@@ -206,7 +207,7 @@ final class Steps {
         setAside(null);
         // After a restore, the log begins with a snapshot instead of the entries that add the founders.
         boolean logsFounders = repair.equals(Repair.NONE);
-        self.write(self.now().in(Stage.FOUNDING, History.of(clusterId), founders, logsFounders, repair));
+        self.write(self.now().in(Stage.FOUNDING, Lineage.of(clusterId), founders, logsFounders, repair));
     }
 
     /** Makes a founder a member. Only the voter of a restored cluster restores the snapshot. */
@@ -214,7 +215,7 @@ final class Steps {
         self.agree();
         Instance own = self.now();
         Repair due = own.votes() ? own.repair() : Repair.NONE;
-        self.write(own.in(Stage.MEMBER, own.history(), own.members(), own.founder(), due));
+        self.write(own.in(Stage.MEMBER, own.lineage(), own.members(), own.founder(), due));
     }
 
     /**
@@ -226,8 +227,8 @@ final class Steps {
     void join(Instance member, @Nullable Position logEnd) {
         setAside(logEnd);
         self.agree(); // a leader adds a member only after all seeds have agreed
-        History history = member.history().endingAt(null);
-        self.write(self.now().in(Stage.MEMBER, history, member.members(), false, Repair.NONE));
+        Lineage lineage = member.lineage().endingAt(null);
+        self.write(self.now().in(Stage.MEMBER, lineage, member.members(), false, Repair.NONE));
     }
 
     private void setAside(@Nullable Position logEnd) {
@@ -236,7 +237,7 @@ final class Steps {
         }
         Instance own = self.now();
         if (logEnd != null && own.stage() == Stage.REJOINING) {
-            self.write(own.with(own.history().endingAt(logEnd))); // OldDataDecision compares this end with the fork
+            self.write(own.with(own.lineage().endingAt(logEnd))); // OldDataDecision compares this end with the fork
         }
         boolean isNeverDeleted = own.isMarkedCorrupt() || own.repair().step() == Step.EXPORTED;
         store.setAside(own.id(), isNeverDeleted);
@@ -296,14 +297,14 @@ final class Steps {
             return new AutopilotException(Sentences.corruptionInPlace(e, cause));
         }
         self.setForcing(false);
-        giveUpId(new Repair(Step.CORRUPT, null, own.stage() == Stage.MEMBER ? own : null));
+        giveUpId(new Repair(Step.CORRUPT, null, own.stage() == Stage.MEMBER ? own.encode() : Bytes.EMPTY));
         return new RestartException(Sentences.corruption(cause));
     }
 
     /** Removes the mark of corruption, and makes the instance the member that it was before. */
     void takeIdBack() {
-        Instance former = Objects.requireNonNull(self.now().repair().former());
-        self.write(former.with(self.now().history().leftBy(0).endingAt(null)));
+        Instance former = Objects.requireNonNull(self.now().former());
+        self.write(former.with(self.now().lineage().leftBy(0).endingAt(null)));
         LOG.atWarn()
                 .addKeyValue("local-member-id", Long.toHexString(former.id()))
                 .log("this member takes its id back, since its data is intact and its cluster has no leader");
@@ -319,11 +320,11 @@ final class Steps {
 
     private void giveUpId(Repair repair) {
         Instance own = self.now();
-        drawId(own.stage() == Stage.MEMBER ? own.history().leftBy(own.id()) : own.history(), repair);
+        drawId(own.stage() == Stage.MEMBER ? own.lineage().leftBy(own.id()) : own.lineage(), repair);
     }
 
-    private void drawId(History history, Repair repair) {
-        self.write(Instance.withNewId(self.member(nextId()), history, repair));
+    private void drawId(Lineage lineage, Repair repair) {
+        self.write(Instance.withNewId(self.member(nextId()), lineage, repair));
     }
 
     private long nextId() {
@@ -338,16 +339,16 @@ final class Steps {
      * @param raisesRevision false for {@code force-new-cluster}, which keeps the revision as etcd does
      */
     void force(SurvivorLog log, boolean raisesRevision, Survey survey) {
+        Lineage forked = store.timeline().fork(self.now().lineage(), log.forkAfter(log.lastIndex()), nextId());
         Instance next = new Instance(
                 self.member(log.memberId()),
                 Stage.MEMBER,
-                self.now().history().forkedAt(log, log.lastIndex(), nextId()),
+                forked,
                 List.of(),
                 false,
                 self.now().agreedSeeds(),
                 config.cluster().forceNew(),
                 raisesRevision ? Repair.of(Step.BUMP) : Repair.NONE);
-        store.backupHistory().forkAt(Position.of(log, log.lastIndex()));
         store.replaceLog(next.encode(), log, log.wholeAlone(self.peerUrls()));
         self.setStored(next);
         self.setForcing(false);
@@ -375,7 +376,7 @@ final class Steps {
     }
 
     void skipRevisions(long last, long next) {
-        self.write(self.now().with(self.now().history().skipping(last, next)));
+        self.write(self.now().with(self.now().lineage().skipping(last, next)));
     }
 
     /**
@@ -398,12 +399,12 @@ final class Steps {
             giveUpId(Repair.of(Step.EXPORT));
             return;
         }
-        Instance next = Instance.withNewId(self.member(nextId()), copy.history(), Repair.of(Step.EXPORT));
+        Instance next = Instance.withNewId(self.member(nextId()), copy.lineage(), Repair.of(Step.EXPORT));
         store.bringBack(copy.place(), next.encode());
         self.setStored(next);
     }
 
     void endExport(KnownSnapshot file) {
-        drawId(History.of(0), new Repair(Step.EXPORTED, file));
+        drawId(Lineage.of(0), new Repair(Step.EXPORTED, file));
     }
 }

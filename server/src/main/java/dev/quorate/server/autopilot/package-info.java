@@ -2,7 +2,8 @@
 /**
  * Runs the autopilot, which manages the membership without an operator (ADRs 0041 and 0042).
  *
- * <p>Start with {@link dev.quorate.server.autopilot.Autopilot}. The work is divided in four:
+ * <p>Start with {@link dev.quorate.server.autopilot.Autopilot}, which {@code AutopilotFeature} runs. The work is
+ * divided in four:
  *
  * <ul>
  *   <li>{@code Startup} gathers facts before Raft starts, and {@code MemberAutopilot} while it runs.
@@ -11,7 +12,8 @@
  *   <li>{@code Sentences} turns the reasons into text. No code reads that text.
  * </ul>
  *
- * <p>Disk, network and time are ports, which the simulation replaces.
+ * <p>The data directory, the network and time are ports, which the simulation replaces. {@code RepairSteps} reads and
+ * writes snapshot files itself, and the simulation gives it real ones.
  */
 @NullMarked
 package dev.quorate.server.autopilot;

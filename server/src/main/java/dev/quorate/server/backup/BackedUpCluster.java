@@ -2,54 +2,18 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.inbound.SnapshotStream;
-import dev.quorate.server.node.Position;
-import java.util.List;
-import org.apiguardian.api.API;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.io.TimelineExchange;
 
-/** View of the cluster for scheduled backups. Implemented by the running member. Thread-safe. */
-@API(status = API.Status.INTERNAL)
-public interface BackedUpCluster {
-    /**
-     * Returns the id of this member.
-     *
-     * @return the id, unsigned
-     */
-    long memberId();
-
-    /**
-     * Returns the id of the cluster.
-     *
-     * @return the id, unsigned
-     */
+/** The cluster as the scheduled backups see it. The running member implements it. Thread-safe. */
+interface BackedUpCluster extends TimelineExchange.Cluster {
     long clusterId();
 
-    /** Returns whether a recovery has skipped a revision. A backup of that revision may be the last copy of a write. */
-    boolean hasSkipped(long revision);
-
-    /** Returns the id of the leader that this member knows; 0 for none. Cheap. */
-    long leaderId();
-
-    /** Returns whether this member is the leader. Cheap. */
-    default boolean isLeader() {
-        return leaderId() == memberId();
-    }
-
-    /** Waits until this member has applied all committed entries, and returns the last of them. */
-    Position position();
+    /** Returns the forced recoveries that the autopilot has recorded. */
+    Lineage lineage();
 
     BackupOwner owner();
 
-    /**
-     * Returns the ids of the other members.
-     *
-     * @return ids, unsigned
-     */
-    List<Long> otherMembers();
-
-    /**
-     * Opens a snapshot of this member. Blocks.
-     *
-     * @return the chunks of the file, the last one is its hash; the caller closes them
-     */
+    /** Opens a snapshot of this member, whose last chunk is its hash. Blocks. The caller closes it. */
     SnapshotStream snapshot();
 }

@@ -2,6 +2,7 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.Checksums;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.snapshot.ObjectStore.Item;
 import dev.quorate.api.snapshot.SnapshotException;
@@ -9,36 +10,37 @@ import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
-import dev.quorate.server.archive.LogLink;
-import dev.quorate.server.archive.LogMark;
-import dev.quorate.server.archive.Segment;
-import dev.quorate.server.archive.SegmentName;
 import dev.quorate.server.backup.KnownSnapshot.Kind;
-import dev.quorate.server.transfer.VerifiedSnapshots;
+import dev.quorate.server.backup.segment.LogLink;
+import dev.quorate.server.backup.segment.LogMark;
+import dev.quorate.server.backup.segment.Segment;
+import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.store.BackupFolder;
+import dev.quorate.server.backup.store.BackupName;
+import dev.quorate.server.backup.store.BackupStore;
+import dev.quorate.server.backup.store.BackupStore.UnreadableException;
+import dev.quorate.server.timeline.SeenBackups;
+import dev.quorate.server.timeline.TimelineId;
+import dev.quorate.server.timeline.TimelineState;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the records of the backups in a location. All methods block. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class BackupCatalog {
-    private static final int HASH_BYTES = 32;
-    private static final int COPY_BYTES = 1 << 20;
-    private static final int RECORD_BYTES_MAX = 16 << 20;
 
     final BackupStore store;
 
@@ -47,7 +49,7 @@ public final class BackupCatalog {
      *
      * @param known its record; null if it has none, or that cannot be read
      * @param error why its record cannot be read; otherwise empty
-     * @param tip the last segment of its history, if that is later, and this is the history's latest base
+     * @param tip the last segment of its timeline, if that is later, and this is the timeline's latest base
      */
     record Entry(
             Item item,
@@ -64,6 +66,19 @@ public final class BackupCatalog {
             return tip == null
                     ? own
                     : new KnownSnapshot(own.path(), own.kind(), own.content().continuedTo(tip), own.origin());
+        }
+
+        /** Returns the timeline of this backup, which must have a record. */
+        TimelineId timelineId() {
+            return Objects.requireNonNull(known).timelineId();
+        }
+
+        boolean isOf(TimelineId timeline) {
+            return origin() != null && timelineId().equals(timeline);
+        }
+
+        Bytes checksum() {
+            return Objects.requireNonNull(known).content().checksum();
         }
 
         boolean isClean() {
@@ -111,16 +126,16 @@ public final class BackupCatalog {
         this.store = store;
     }
 
-    /** Returns the backups, the latest name first, with the tips of their histories. Reads only names and records. */
+    /** Returns the backups, the latest name first, with the tips of their timelines. Reads only names and records. */
     List<Entry> list() throws IOException {
         List<Entry> backups = new ArrayList<>(listWithoutLog());
-        for (long history : backups.stream()
+        for (TimelineId timeline : backups.stream()
                 .filter(Entry::isBase)
-                .map(BackupRetention::idOf)
+                .map(Entry::timelineId)
                 .distinct()
                 .toList()) {
-            Entry base = basesOf(backups, history).get(0);
-            List<SegmentName> log = log(history, base.index());
+            Entry base = basesOf(backups, timeline).get(0);
+            List<SegmentName> log = log(timeline, base.index());
             if (!log.isEmpty()) {
                 backups.set(backups.indexOf(base), new Entry(base.item, base.known, "", log.get(log.size() - 1)));
             }
@@ -162,17 +177,46 @@ public final class BackupCatalog {
                 .toList();
     }
 
-    /** Returns the backups that the log of a history may continue, the latest first. */
-    static List<Entry> basesOf(List<Entry> backups, long history) {
+    /** Summarizes a listing, for a timeline that begins now. */
+    static SeenBackups summary(List<Entry> backups) {
+        SeenBackups all = SeenBackups.NONE;
+        for (int i = backups.size() - 1; i >= 0; i--) { // the oldest first
+            Entry backup = backups.get(i);
+            BackupOrigin origin = backup.origin();
+            if (origin != null) {
+                all = all.plus(new SeenBackups(
+                        Map.of(backup.timelineId(), backup.latest().position()), origin.millis()));
+            }
+        }
+        return all;
+    }
+
+    /** Returns the highest serial that a record of a member's timeline has. */
+    static long lastSerial(List<Entry> backups, TimelineState held) {
+        return origins(backups, held)
+                .mapToLong(origin -> origin.timeline().serial())
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns what the records of a member's timeline say. */
+    static Stream<BackupOrigin> origins(List<Entry> backups, TimelineState held) {
         return backups.stream()
-                .filter(backup -> backup.isBase() && BackupRetention.idOf(backup) == history)
+                .flatMap(backup -> Stream.ofNullable(backup.origin()))
+                .filter(origin -> held.is(origin.timeline().id()));
+    }
+
+    /** Returns the backups that the log of a timeline may continue, the latest first. */
+    static List<Entry> basesOf(List<Entry> backups, TimelineId timeline) {
+        return backups.stream()
+                .filter(backup -> backup.isBase() && backup.isOf(timeline))
                 .sorted(Comparator.comparingLong(Entry::index).reversed())
                 .toList();
     }
 
-    /** Returns the segments of a history that end after an index, in the order of their ends. */
-    List<SegmentName> log(long history, long index) throws IOException {
-        return segments(SegmentName.prefix(history), SegmentName.before(history, index + 1));
+    /** Returns the segments of a timeline that end after an index, in the order of their ends. */
+    List<SegmentName> log(TimelineId timeline, long index) throws IOException {
+        return segments(SegmentName.prefix(timeline), SegmentName.before(timeline, index + 1));
     }
 
     List<SegmentName> wholeLog() throws IOException {
@@ -200,39 +244,28 @@ public final class BackupCatalog {
     }
 
     private Entry entry(Item item) throws IOException {
-        String record = BackupName.recordOf(item.name());
-        try (InputStream in = store.get(record)) {
-            KnownSnapshot known = KnownSnapshot.decode(Checksums.strip(in.readNBytes(RECORD_BYTES_MAX)));
-            return new Entry(item, known.at(store.locate(item.name()), Kind.BACKUP), "");
-        } catch (NoSuchFileException e) {
-            return new Entry(item, null, "");
-        } catch (IOException | MalformedProtoException e) {
-            if (e instanceof IOException outage && store.isRemote()) {
-                throw outage;
-            }
-            return new Entry(item, null, "cannot read its record " + store.locate(record) + ": " + FailureText.of(e));
+        try {
+            KnownSnapshot known = store.getRecord(item.name())
+                    .map(record ->
+                            KnownSnapshot.decode(Checksums.strip(record)).at(store.locate(item.name()), Kind.BACKUP))
+                    .orElse(null);
+            return new Entry(item, known, "");
+        } catch (UnreadableException | MalformedProtoException e) {
+            String record = store.locate(BackupName.recordOf(item.name()));
+            return new Entry(item, null, "cannot read its record " + record + ": " + FailureText.of(e));
         }
     }
 
-    /** Opens a backup in a local store. */
-    SnapshotFile open(String name, boolean verified) {
-        return ((BackupStore.Local) store).open(name, verified);
-    }
-
-    /** Reads all keys of a local backup, and writes its record. */
+    /** Reads all keys of a backup in a directory, and writes its record. */
     public KnownSnapshot addRecord(String name, BackupOrigin origin) throws IOException {
-        try (SnapshotFile file = open(name, false)) {
+        try (SnapshotFile file = store.openWithoutRecord(name, false).orElseThrow()) {
             return addRecord(name, content(name, file), origin);
         }
     }
 
     KnownSnapshot addRecord(String name, BackupContent content, BackupOrigin origin) throws IOException {
         KnownSnapshot known = new KnownSnapshot("", Kind.BACKUP, content, origin);
-        String record = BackupName.recordOf(name);
-        if (!store.isRemote()) {
-            store.delete(record); // of an earlier backup with this name, which was moved away
-        }
-        store.put(List.of(record).iterator(), Checksums.append(known.encode())::writeTo);
+        store.putRecord(name, Checksums.append(known.encode()));
         return known.at(store.locate(name), Kind.PROTECTED);
     }
 
@@ -242,60 +275,12 @@ public final class BackupCatalog {
     }
 
     private BackupContent content(String name, SnapshotFile file) throws IOException {
-        return BackupContent.of(file, checksum(name, file));
+        return BackupContent.of(file, store.checksumOf(name, file));
     }
 
-    private Bytes checksum(String name, SnapshotFile file) throws IOException {
-        if (!file.hasHash()) {
-            return Bytes.EMPTY;
-        }
-        try (InputStream in = store.get(name)) {
-            in.skipNBytes(file.sizeBytes());
-            return Bytes.wrap(in.readNBytes(HASH_BYTES));
-        }
-    }
-
-    /** Throws {@link SnapshotException} unless a backup is intact, and is the file that its record describes. */
+    /** Throws unless a backup is intact, and is the file that its record describes. */
     void verify(Entry backup) throws IOException {
-        if (store.isRemote()) {
-            copy(backup, OutputStream.nullOutputStream(), bytes -> {});
-            return;
-        }
-        try (SnapshotFile file = open(backup.name(), true)) {
-            if (backup.known != null && !describes(backup.known, backup.name(), file)) {
-                throw new SnapshotException("it is not the file that its record describes", null);
-            }
-        }
-    }
-
-    /** Copies a backup with a record, and fails unless it ends with its own hash and with that of the record. */
-    void copy(Entry backup, OutputStream out, LongConsumer progress) throws IOException {
-        MessageDigest digest = VerifiedSnapshots.sha256();
-        byte[] buffer = new byte[COPY_BYTES + HASH_BYTES];
-        long copied = 0;
-        try (InputStream in = store.get(backup.name())) {
-            int held = in.readNBytes(buffer, 0, HASH_BYTES); // the last bytes so far, which may be the hash
-            for (int read = in.readNBytes(buffer, held, COPY_BYTES);
-                    read > 0;
-                    read = in.readNBytes(buffer, held, COPY_BYTES)) {
-                digest.update(buffer, 0, read);
-                out.write(buffer, 0, read);
-                System.arraycopy(buffer, read, buffer, 0, held);
-                copied += read;
-                progress.accept(copied);
-            }
-            Bytes hash = Bytes.wrap(buffer, 0, held);
-            if (!hash.equals(Bytes.wrap(digest.digest()))) {
-                throw new IOException("it is truncated or altered: its hash is wrong");
-            } else if (!hash.equals(backup.latest().content().checksum())) {
-                throw new IOException("it is not the file that its record describes");
-            }
-            hash.writeTo(out);
-        }
-    }
-
-    private boolean describes(KnownSnapshot known, String name, SnapshotFile file) throws IOException {
-        return known.content().checksum().equals(checksum(name, file));
+        store.verify(backup.name(), backup.checksum());
     }
 
     /** Deletes the record last: a backup without one could look like that of another cluster. */
@@ -327,7 +312,8 @@ public final class BackupCatalog {
         String name = String.valueOf(real.getFileName());
         BackupCatalog catalog = beside(real, format);
         Entry entry = catalog.entry(new Item(name, 0, 0));
-        if (entry.lacksRecord() || (entry.known != null && catalog.describes(entry.known, name, file))) {
+        if (entry.lacksRecord()
+                || (entry.known != null && entry.checksum().equals(catalog.store.checksumOf(name, file)))) {
             return entry.known;
         }
         Logs.of(BackupCatalog.class)

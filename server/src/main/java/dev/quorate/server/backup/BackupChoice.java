@@ -77,7 +77,7 @@ public record BackupChoice(int index, @Nullable KnownSnapshot snapshot, String o
         return one.supersedes(other) && !other.supersedes(one);
     }
 
-    /** A history may have seen only its predecessor, and that one an earlier history. */
+    /** A timeline may have seen only its predecessor, and that one an earlier timeline. */
     private static List<KnownSnapshot> supersededBy(KnownSnapshot latest, List<KnownSnapshot> files) {
         List<KnownSnapshot> found = new ArrayList<>(List.of(latest));
         for (int i = 0; i < found.size(); i++) {

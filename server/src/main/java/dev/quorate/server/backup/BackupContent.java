@@ -11,8 +11,8 @@ import dev.quorate.schema.AlarmRecords;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.RevisionKeys;
-import dev.quorate.server.archive.SegmentName;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.timeline.Position;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -25,7 +25,7 @@ import org.apiguardian.api.API;
  * @param revision revision of the keys
  * @param position last applied entry; {@code START} in a report of release 0.0.5
  * @param corrupt whether the alarm {@code CORRUPT} was active
- * @param memberIds the current and the removed members. A snapshot has all those of the earlier ones of its history
+ * @param memberIds the current and the removed members. A snapshot has all those of the earlier ones of its timeline
  * @param currentIds the current members
  * @param checksum the SHA-256 with which the file ends; empty if it has none
  */

@@ -3,11 +3,17 @@ package dev.quorate.server.backup;
 
 import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.server.backup.store.BackupBucket;
+import dev.quorate.server.backup.store.BackupFolder;
+import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.config.InvalidSettingException;
 import dev.quorate.server.config.MemberConfig;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -53,8 +59,13 @@ public final class BackupLocations implements AutoCloseable {
         return path == null ? null : new InitialSnapshots(path, own, format, seeds);
     }
 
-    public boolean hasBucket() {
-        return backups != null || initial != null;
+    /** Returns how long a seed waits before it lists the locations again. */
+    public Duration listingPause() {
+        return Stream.of(backups, initial)
+                .filter(Objects::nonNull)
+                .map(BackupStore::listingPause)
+                .findAny()
+                .orElse(Duration.ZERO);
     }
 
     @Override

@@ -2,8 +2,12 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.server.timeline.Ancestry;
+import dev.quorate.server.timeline.Timeline;
+import dev.quorate.server.timeline.TimelineState;
 import java.util.HashSet;
 import java.util.Set;
 import org.apiguardian.api.API;
@@ -13,17 +17,18 @@ import org.apiguardian.api.API;
  *
  * @param millis time by the clock of the writer
  * @param scheduled false for a snapshot of {@code quoratectl recover}
- * @param entryHash of the last applied entry, see {@link dev.quorate.server.archive.LogLink}; 0 if it is not known
+ * @param entryHash of the last applied entry, see {@link dev.quorate.server.backup.segment.LogLink}; 0 if it is not
+ *     known
  */
 @API(status = API.Status.INTERNAL)
-public record BackupOrigin(BackupHistory history, BackupOwner owner, long millis, boolean scheduled, long entryHash) {
-    public BackupOrigin(BackupHistory history, BackupOwner owner, long millis, boolean scheduled) {
-        this(history, owner, millis, scheduled, 0);
+public record BackupOrigin(Timeline timeline, BackupOwner owner, long millis, boolean scheduled, long entryHash) {
+    public BackupOrigin(Timeline timeline, BackupOwner owner, long millis, boolean scheduled) {
+        this(timeline, owner, millis, scheduled, 0);
     }
 
     Bytes encode() {
         ProtoWriter out = new ProtoWriter()
-                .bytes(1, history.encode())
+                .bytes(1, timeline.encode())
                 .varint(2, owner.tokenHash())
                 .varint(4, millis)
                 .bool(5, scheduled)
@@ -33,7 +38,7 @@ public record BackupOrigin(BackupHistory history, BackupOwner owner, long millis
     }
 
     static BackupOrigin decode(Bytes bytes) {
-        BackupHistory history = BackupHistory.NONE;
+        TimelineState state = Ancestry.NONE;
         long tokenHash = 0;
         Set<String> urls = new HashSet<>();
         long millis = 0;
@@ -41,7 +46,7 @@ public record BackupOrigin(BackupHistory history, BackupOwner owner, long millis
         long entryHash = 0;
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
-                case 1 -> history = BackupHistory.decode(in.bytes());
+                case 1 -> state = TimelineState.decode(in.bytes());
                 case 2 -> tokenHash = in.varint();
                 case 3 -> urls.add(in.string());
                 case 4 -> millis = in.varint();
@@ -50,6 +55,9 @@ public record BackupOrigin(BackupHistory history, BackupOwner owner, long millis
                 default -> in.skip();
             }
         }
-        return new BackupOrigin(history, new BackupOwner(tokenHash, urls), millis, scheduled, entryHash);
+        if (!(state instanceof Timeline timeline)) {
+            throw new MalformedProtoException("it names no timeline");
+        }
+        return new BackupOrigin(timeline, new BackupOwner(tokenHash, urls), millis, scheduled, entryHash);
     }
 }

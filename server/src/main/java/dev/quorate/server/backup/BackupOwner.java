@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 
 /**
- * The settings by which an operator tells clusters apart. They outlive a history. Immutable.
+ * The settings by which an operator tells clusters apart. They outlive a timeline. Immutable.
  *
  * @param tokenHash hash of {@code initial-cluster-token}
  * @param peerUrls of the seeds; without the autopilot, of the voters
@@ -39,7 +39,7 @@ public record BackupOwner(long tokenHash, Set<String> peerUrls) {
         return tokenHash == other.tokenHash && (own.containsAll(theirs) || theirs.containsAll(own));
     }
 
-    static Set<String> addresses(Collection<String> urls) {
+    private static Set<String> addresses(Collection<String> urls) {
         return urls.stream().map(url -> url.substring(url.indexOf(':') + 1)).collect(Collectors.toSet());
     }
 }

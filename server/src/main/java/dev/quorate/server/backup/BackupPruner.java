@@ -6,9 +6,11 @@ import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
-import dev.quorate.server.archive.SegmentName;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.BackupRetention.Plan;
+import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.timeline.Timeline;
+import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,21 +59,21 @@ final class BackupPruner {
                 .filter(backup -> !plan.expired().contains(backup))
                 .toList();
         List<SegmentName> segments = new ArrayList<>();
-        for (long history : plan.own().stream()
-                .map(BackupRetention::idOf)
-                .filter(id -> id != 0)
+        for (TimelineId timeline : plan.own().stream()
+                .filter(backup -> backup.origin() != null)
+                .map(Entry::timelineId)
                 .distinct()
                 .toList()) {
-            segments.addAll(retention.expired(catalog.log(history, 0), remaining));
+            segments.addAll(retention.expired(catalog.log(timeline, 0), remaining));
         }
         delete(segments, plan.expired(), retention);
         return plan;
     }
 
     /** Deletes the oldest segments up to a full backup, which the latest state does not need. Returns false if none. */
-    boolean dropOldestLog(long history, List<Entry> listing) throws IOException {
-        List<Entry> bases = BackupCatalog.basesOf(listing, history);
-        List<SegmentName> log = catalog.log(history, 0);
+    boolean dropOldestLog(TimelineId timeline, List<Entry> listing) throws IOException {
+        List<Entry> bases = BackupCatalog.basesOf(listing, timeline);
+        List<SegmentName> log = catalog.log(timeline, 0);
         Entry next = bases.stream()
                 .filter(base -> !log.isEmpty() && base.index() >= log.get(0).last())
                 .reduce((later, earlier) -> earlier)
@@ -102,12 +104,12 @@ final class BackupPruner {
 
     /** Frees space between two backups. A failure becomes a problem only if it fails a backup. */
     void tryPrune(BackupRetention retention, List<Entry> listing) {
-        BackupHistory own = retention.history();
-        if (own.seeing(BackupCatalog.records(listing)).serial() > own.serial()) {
+        Timeline own = retention.held() instanceof Timeline timeline ? timeline : null;
+        if (own != null && BackupCatalog.lastSerial(listing, own) > own.serial()) {
             return; // this log may be a copy, which only a leader can decide
         }
         try {
-            if (prune(retention, listing, "").expired().isEmpty()) {
+            if (prune(retention, listing, "").expired().isEmpty() && own != null) {
                 dropOldestLog(own.id(), listing);
             }
             failure = "";
@@ -120,11 +122,13 @@ final class BackupPruner {
     }
 
     private Entry withContent(Entry backup) {
-        if (backup.lacksRecord() && !catalog.store.isRemote() && !unrecorded.containsKey(backup.item())) {
-            try (SnapshotFile file = catalog.open(backup.name(), false)) {
-                KnownSnapshot known = BackupContent.currentIds(file).contains(memberId)
-                        ? catalog.read(backup.name(), file, KnownSnapshot.Kind.BACKUP)
-                        : null;
+        if (backup.lacksRecord() && !unrecorded.containsKey(backup.item())) {
+            try (SnapshotFile file =
+                    catalog.store.openWithoutRecord(backup.name(), false).orElse(null)) {
+                KnownSnapshot known =
+                        file != null && BackupContent.currentIds(file).contains(memberId)
+                                ? catalog.read(backup.name(), file, KnownSnapshot.Kind.BACKUP)
+                                : null;
                 unrecorded.put(backup.item(), new Entry(backup.item(), known, ""));
             } catch (IOException | RuntimeException e) { // any file may have such a name
                 return backup;
@@ -146,7 +150,7 @@ final class BackupPruner {
         boolean logStays = refusal != null;
         for (Entry backup : expired) {
             try {
-                if (!logStays || retention.isOfHistory(backup)) {
+                if (!logStays || retention.isOfTimeline(backup)) {
                     catalog.delete(backup.name());
                 }
             } catch (IOException e) {
@@ -166,7 +170,7 @@ final class BackupPruner {
         refused = refusal != null;
     }
 
-    /** Names each file once, and the files of another history only when it is first seen. */
+    /** Names each file once, and the files of another timeline only when it is first seen. */
     private void report(List<Entry> kept) {
         Set<String> known = new HashSet<>(reported);
         List<Entry> news =
@@ -181,7 +185,7 @@ final class BackupPruner {
     }
 
     private static String groupOf(Entry backup) {
-        return backup.origin() == null ? backup.name() : Long.toHexString(BackupRetention.idOf(backup));
+        return backup.origin() == null ? backup.name() : backup.timelineId().toString();
     }
 
     String names(List<Entry> backups) {

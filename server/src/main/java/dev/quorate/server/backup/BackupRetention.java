@@ -1,30 +1,38 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.backup;
 
-import dev.quorate.server.archive.SegmentName;
 import dev.quorate.server.backup.BackupCatalog.Entry;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.store.BackupName;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.TimelineId;
+import dev.quorate.server.timeline.TimelineState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
- * Decides which backups a history may delete. A pure function of the records.
+ * Decides which backups a member may delete. It is the only such decision, and a pure function of the records.
  *
- * <p>A backup is deleted only if it is this history's own, enough later backups exist, and one of those has all its
- * writes. Own are: the history's scheduled backups; an ancestor's up to the fork, if token and addresses match and the
- * ancestor has written nothing since; and files without a record that list this member as a current member. An
- * ancestor's backup stays if its archived log goes beyond the fork, since that may be the last copy of lost writes.
+ * <p>A backup is deleted only if it is the cluster's own, enough later own backups exist, and the latest of them has
+ * all its writes. These backups are the cluster's own:
  *
- * @param count number of backups to keep
- * @param lost tests whether a file of a revision has writes that a recovery has lost
+ * <ul>
+ *   <li>The scheduled backups of its timeline.
+ *   <li>Those of an ancestor up to the fork, if token and addresses match and the ancestor has written nothing since. A
+ *       backup whose archived log goes beyond the fork is not, since that log may be the last copy of lost writes.
+ *   <li>Files without a record that list this member as a current member.
+ * </ul>
+ *
+ * @param count the number of backups to keep
+ * @param lineage tells whether a file without a record has writes that a recovery has lost
  */
-record BackupRetention(int count, BackupHistory history, BackupOwner owner, long nowMillis, LongPredicate lost) {
+record BackupRetention(int count, TimelineState held, BackupOwner owner, long nowMillis, Lineage lineage) {
     /**
      * What to do with the backups of a location.
      *
@@ -40,11 +48,11 @@ record BackupRetention(int count, BackupHistory history, BackupOwner owner, long
      * @param all the latest name first. A file without a record is known only if it lists this member
      */
     Plan plan(List<Entry> all) {
-        List<Long> ancestors = List.copyOf(history.forks().keySet());
+        List<TimelineId> ancestors = List.copyOf(held.ancestry().forks().keySet());
         List<Entry> recorded = all.stream()
                 .filter(backup -> backup.origin() != null && isOwn(backup, all))
-                .sorted(Comparator.<Entry>comparingInt(
-                                backup -> isOfHistory(backup) ? ancestors.size() : ancestors.indexOf(idOf(backup)))
+                .sorted(Comparator.<Entry>comparingInt(backup ->
+                                isOfTimeline(backup) ? ancestors.size() : ancestors.indexOf(backup.timelineId()))
                         .thenComparing(backup -> known(backup).position())
                         .thenComparing(backup -> !isFuture(backup))
                         .thenComparing(Entry::name)
@@ -69,37 +77,41 @@ record BackupRetention(int count, BackupHistory history, BackupOwner owner, long
         return new Plan(own, expired, kept);
     }
 
-    /** Returns the segments of one of the own histories that no remaining backup needs. */
+    /** Returns the segments of one of the own timelines that no remaining backup needs. */
     List<SegmentName> expired(List<SegmentName> log, List<Entry> remaining) {
         return log.stream()
-                .filter(segment -> segment.history() == history.id()
-                        || history.inherits(segment.history(), new Position(segment.term(), segment.last())))
+                .filter(segment -> held.is(segment.timeline())
+                        || held.ancestry().inherits(segment.timeline(), new Position(segment.term(), segment.last())))
                 .filter(segment -> remaining.stream()
-                        .noneMatch(backup -> idOf(backup) == segment.history() && backup.index() < segment.last()))
+                        .noneMatch(backup -> backup.isOf(segment.timeline()) && backup.index() < segment.last()))
                 .toList();
     }
 
     private boolean isOwn(Entry backup, List<Entry> all) {
         return Objects.requireNonNull(backup.origin()).scheduled()
                 && isOfLog(backup.latest())
-                && (isOfHistory(backup)
-                        || all.stream().noneMatch(other -> idOf(other) == idOf(backup) && isSince(other)));
+                && (isOfTimeline(backup)
+                        || all.stream().noneMatch(other -> other.isOf(backup.timelineId()) && isSince(other)));
     }
 
-    /** Returns whether a record is of this history, or of an ancestor with this token and these addresses. */
+    /** Returns whether a record is of this timeline, or of an ancestor with this token and these addresses. */
     boolean isOfLog(KnownSnapshot known) {
         BackupOrigin origin = known.origin();
         return origin != null
-                && (known.historyId() == history.id()
-                        || (history.inherits(known.historyId(), known.position())
+                && (held.is(known.timelineId())
+                        || (held.ancestry().inherits(known.timelineId(), known.position())
                                 && origin.owner().matches(owner)));
     }
 
-    /** Returns whether another history wrote a backup after this one began. An idle log shows that only by the time. */
+    /**
+     * Returns whether another timeline wrote a backup after this one began. An idle log shows that only by the time.
+     */
     private boolean isSince(Entry backup) {
         BackupOrigin origin = Objects.requireNonNull(backup.origin());
         return origin.scheduled()
-                && (!history.follows(idOf(backup), backup.latest().position()) || origin.millis() > history.millis());
+                && (!held.ancestry()
+                                .follows(backup.timelineId(), backup.latest().position())
+                        || origin.millis() > held.ancestry().beganMillis());
     }
 
     /** Returns the recent backups of clusters that run beside this one with its token and addresses. */
@@ -109,9 +121,9 @@ record BackupRetention(int count, BackupHistory history, BackupOwner owner, long
                     BackupOrigin origin = backup.origin();
                     return origin != null
                             && origin.scheduled()
-                            && !isOfHistory(backup)
+                            && !isOfTimeline(backup)
                             && origin.owner().matches(owner)
-                            && origin.millis() > Math.max(history.millis(), nowMillis - recentMillis)
+                            && origin.millis() > Math.max(held.ancestry().beganMillis(), nowMillis - recentMillis)
                             && !isFuture(backup);
                 })
                 .toList();
@@ -140,11 +152,11 @@ record BackupRetention(int count, BackupHistory history, BackupOwner owner, long
         return !latest.equals(old)
                 && (old.origin() != null
                         || (known(latest).content().reaches(known(old).content())
-                                && !lost.test(known(old).revision())));
+                                && !lineage.hasSkipped(known(old).revision())));
     }
 
-    boolean isOfHistory(Entry backup) {
-        return idOf(backup) == history.id();
+    boolean isOfTimeline(Entry backup) {
+        return backup.origin() != null && held.is(backup.timelineId());
     }
 
     private boolean isFuture(Entry backup) {
@@ -153,10 +165,6 @@ record BackupRetention(int count, BackupHistory history, BackupOwner owner, long
 
     static boolean isCorrupt(Entry backup) {
         return known(backup).content().corrupt();
-    }
-
-    static long idOf(Entry backup) {
-        return backup.known() == null ? 0 : known(backup).historyId();
     }
 
     private static KnownSnapshot known(Entry backup) {

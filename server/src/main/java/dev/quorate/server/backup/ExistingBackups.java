@@ -4,6 +4,7 @@ package dev.quorate.server.backup;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.server.backup.BackupCatalog.Entry;
+import dev.quorate.server.backup.store.BackupStore;
 import java.io.IOException;
 import java.util.Optional;
 import org.apiguardian.api.API;
@@ -39,11 +40,10 @@ public final class ExistingBackups {
         BackupOrigin origin = backup.origin();
         if (origin != null) {
             return seeds.sharesAddress(origin.owner().peerUrls());
-        } else if (catalog.store.isRemote()) {
-            return true;
         }
-        try (SnapshotFile file = catalog.open(backup.name(), false)) {
-            return seeds.sharesAddress(BackupContent.peerUrls(file));
+        try (SnapshotFile file =
+                catalog.store.openWithoutRecord(backup.name(), false).orElse(null)) {
+            return file == null || seeds.sharesAddress(BackupContent.peerUrls(file));
         }
     }
 }

@@ -9,6 +9,9 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.KnownSnapshot.Kind;
+import dev.quorate.server.backup.store.BackupFolder;
+import dev.quorate.server.backup.store.BackupName;
+import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,7 +77,7 @@ public final class InitialSnapshots {
     }
 
     /**
-     * Returns the latest files of each history. Verifies each file that may be restored, unless it is unchanged since
+     * Returns the latest files of each timeline. Verifies each file that may be restored, unless it is unchanged since
      * the last call.
      *
      * @throws SnapshotException if the named file, a directory, a record or the latest backup cannot be read
@@ -95,8 +98,7 @@ public final class InitialSnapshots {
             } else {
                 found.add(readNamed(setting));
             }
-            // Two buckets have equal names if only their endpoints differ.
-            if (own != null && (own.isRemote() || !own.locate("").equals(location.locate("")))) {
+            if (own != null && !own.isSameAs(location)) {
                 addBackups(own, Kind.PROTECTED, found);
             }
             return found;
@@ -105,7 +107,7 @@ public final class InitialSnapshots {
         }
     }
 
-    /** Returns how to restore a result of {@link #find}; null if it is a local file without a log. */
+    /** Returns how to restore a result of {@link #find}; null if it is a named file, or has no record. */
     public @Nullable RestorePoint pointOf(KnownSnapshot chosen) {
         BackupCatalog catalog = new BackupCatalog(location);
         try {
@@ -115,9 +117,7 @@ public final class InitialSnapshots {
                         && backup.latest()
                                 .content()
                                 .checksum()
-                                .equals(chosen.content().checksum())
-                        && (location.isRemote()
-                                || backup.index() < chosen.position().index())) {
+                                .equals(chosen.content().checksum())) {
                     return pointOf(catalog, backup, chosen);
                 }
             }
@@ -131,7 +131,7 @@ public final class InitialSnapshots {
         return RestorePoint.atIndex(
                 catalog,
                 backup,
-                catalog.log(state.historyId(), backup.index()),
+                catalog.log(state.timelineId(), backup.index()),
                 state.position().index());
     }
 
@@ -166,8 +166,7 @@ public final class InitialSnapshots {
                 }
             }
         }
-        // In a directory, the remedy for a damaged backup has always been to move it away without its record.
-        for (KnownSnapshot missing : store.isRemote() ? catalog.listMissing() : List.<KnownSnapshot>of()) {
+        for (KnownSnapshot missing : store.requiresRecords() ? catalog.listMissing() : List.<KnownSnapshot>of()) {
             BackupOrigin origin = missing.origin();
             if (origin != null
                     && seeds.sharesAddress(origin.owner().peerUrls())
@@ -185,10 +184,10 @@ public final class InitialSnapshots {
         }
     }
 
-    /** Which of two histories is later depends on the files of the other seeds, and on the token. */
+    /** Which of two timelines is later depends on the files of the other seeds, and on the token. */
     private static boolean replaces(KnownSnapshot one, KnownSnapshot other) {
         return one.supersedes(other)
-                && (one.historyId() == other.historyId() || other.revision() == 0)
+                && (one.sharesTimelineWith(other) || other.revision() == 0)
                 && one.kind() != Kind.MISSING
                 && other.kind() != Kind.MISSING
                 && (one.isRestorable() || !other.isRestorable());
@@ -207,7 +206,7 @@ public final class InitialSnapshots {
         if (backup.known() != null) {
             return Optional.of(backup.latest().at(path, kind))
                     .filter(any -> ExistingBackups.belongs(catalog, backup, seeds));
-        } else if (catalog.store.isRemote()) {
+        } else if (catalog.store.requiresRecords()) {
             if (backup.lacksRecord()) {
                 return Optional.empty();
             }
@@ -248,7 +247,8 @@ public final class InitialSnapshots {
 
     private KnownSnapshot readRows(BackupCatalog catalog, Entry backup, Kind kind) throws IOException {
         logVerification(catalog.store.locate(backup.name()));
-        try (SnapshotFile file = catalog.open(backup.name(), true)) {
+        try (SnapshotFile file =
+                catalog.store.openWithoutRecord(backup.name(), true).orElseThrow()) {
             return catalog.read(backup.name(), file, kind);
         }
     }

@@ -4,7 +4,10 @@ package dev.quorate.server.backup;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.timeline.Ancestry;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.TimelineId;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apiguardian.api.API;
@@ -50,15 +53,23 @@ public record KnownSnapshot(
         return content.position();
     }
 
-    /** Returns 0 for a file without a record. */
-    long historyId() {
-        return origin == null ? 0 : origin.history().id();
+    /** Returns the timeline that has written this file, which must have a record. */
+    TimelineId timelineId() {
+        return Objects.requireNonNull(origin).timeline().id();
     }
 
-    /** Returns the history of a cluster that is restored from this file. */
-    public BackupHistory restoredHistory() {
-        return BackupHistory.RESTORED.plus(
-                origin == null ? BackupHistory.NONE : origin.history().forkedAt(position()));
+    /** Returns whether both files are of one timeline, or neither has a record. */
+    boolean sharesTimelineWith(KnownSnapshot other) {
+        return origin == null || other.origin == null
+                ? origin == null && other.origin == null
+                : timelineId().equals(other.timelineId());
+    }
+
+    /** Returns the ancestry of a cluster that is restored from this file. */
+    public Ancestry restoredAncestry() {
+        return origin == null
+                ? Ancestry.RESTORED
+                : Ancestry.RESTORED.plus(origin.timeline().forkAt(position()));
     }
 
     public boolean isRestorable() {
@@ -70,9 +81,9 @@ public record KnownSnapshot(
         if (origin == null || other.origin == null) {
             return content.supersedes(other.content);
         }
-        return historyId() == other.historyId()
+        return sharesTimelineWith(other)
                 ? position().compareTo(other.position()) >= 0
-                : origin.history().follows(other.historyId(), other.position());
+                : origin.timeline().ancestry().follows(other.timelineId(), other.position());
     }
 
     /** Returns a phrase that begins with a verb. */
@@ -84,7 +95,7 @@ public record KnownSnapshot(
         }
         return "has the snapshot " + path + " of revision " + revision()
                 + (position().index() == 0 ? "" : " at index " + position().index())
-                + (origin == null ? "" : " of history " + Long.toHexString(historyId()));
+                + (origin == null ? "" : " of timeline " + timelineId());
     }
 
     public Bytes encode() {

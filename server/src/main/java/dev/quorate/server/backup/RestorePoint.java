@@ -7,10 +7,11 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.raft.spi.Entry;
-import dev.quorate.server.archive.LogLink;
-import dev.quorate.server.archive.LogMark;
-import dev.quorate.server.archive.Segment;
-import dev.quorate.server.archive.SegmentName;
+import dev.quorate.server.backup.segment.LogLink;
+import dev.quorate.server.backup.segment.LogMark;
+import dev.quorate.server.backup.segment.Segment;
+import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -52,7 +53,7 @@ public final class RestorePoint {
         this.revisionMax = revisionMax;
     }
 
-    /** Returns the state after an entry, given the segments of the backup's history. */
+    /** Returns the state after an entry, given the segments of the backup's timeline. */
     static RestorePoint atIndex(BackupCatalog catalog, BackupCatalog.Entry base, List<SegmentName> log, long index) {
         RestorePoint point = new RestorePoint(catalog, base, SegmentName.chain(log, base.index()), index, NO_LIMIT);
         if (point.chainEnd() < index) {
@@ -70,17 +71,17 @@ public final class RestorePoint {
     /**
      * Returns the last state that a leader has observed up to a time.
      *
-     * @param historyEnd the last index of the history that the location has in any form
+     * @param timelineEnd the last index of the timeline that the location has in any form
      */
     static RestorePoint atTime(
-            BackupCatalog catalog, BackupCatalog.Entry base, List<SegmentName> log, long millis, long historyEnd) {
+            BackupCatalog catalog, BackupCatalog.Entry base, List<SegmentName> log, long millis, long timelineEnd) {
         List<SegmentName> chain = SegmentName.chain(log, base.index());
         RestorePoint all = new RestorePoint(catalog, base, chain, NO_LIMIT, NO_LIMIT);
         int at = 0;
         while (at < chain.size() && chain.get(at).millis() < millis) {
             at++;
         }
-        if (at == chain.size() && millis > base.mark().millis() && all.chainEnd() < historyEnd) {
+        if (at == chain.size() && millis > base.mark().millis() && all.chainEnd() < timelineEnd) {
             throw all.gap(log);
         }
         // A new leader may not know the last mark of its predecessor, so its first segment need not repeat that.
@@ -111,8 +112,8 @@ public final class RestorePoint {
         return catalog.store.locate(base.name());
     }
 
-    public long historyId() {
-        return base.latest().historyId();
+    public TimelineId timelineId() {
+        return base.latest().timelineId();
     }
 
     /** Returns the state of the full backup. */
@@ -135,7 +136,7 @@ public final class RestorePoint {
     /** Writes the full backup to a new file, and verifies it. */
     public void download(Path file, LongConsumer progress) {
         try {
-            DurableFiles.write(file, out -> catalog.copy(base, out, progress));
+            DurableFiles.write(file, out -> catalog.store.copy(base.name(), base.checksum(), out, progress));
         } catch (IOException e) {
             throw new SnapshotException(
                     "cannot copy " + backup() + " to " + file + ": " + FailureText.of(e) + IF_DAMAGED, e);
@@ -145,16 +146,11 @@ public final class RestorePoint {
     /**
      * Opens the verified full backup.
      *
-     * @param scratch receives it if it is in a bucket; the caller deletes that file
+     * @param scratch a new file that may receive a download; the caller deletes it
      */
     public SnapshotFile open(SnapshotFormat format, Path scratch, LongConsumer progress) {
-        if (catalog.store.isRemote()) {
-            download(scratch, progress);
-            return format.open(scratch);
-        }
         try {
-            catalog.verify(base);
-            return catalog.open(base.name(), false);
+            return catalog.store.open(base.name(), base.checksum(), format, scratch, progress);
         } catch (IOException | SnapshotException e) {
             throw new SnapshotException("cannot restore " + backup() + ": " + FailureText.of(e) + IF_DAMAGED, e);
         }
@@ -258,11 +254,11 @@ public final class RestorePoint {
         long revision = last.revision();
         return ". The last state before that has the revision " + revision + ", of "
                 + Instant.ofEpochMilli(last.millis())
-                + ". \"quoratectl backup fetch\" writes it to a file with --history=" + Long.toHexString(historyId())
+                + ". \"quoratectl backup fetch\" writes it to a file with --timeline=" + timelineId()
                 + " --rev=" + revision
                 + (later == null || base.tip() == null
                         ? ""
                         : ". For --initial-snapshot to restore it without the later writes, move away "
-                                + catalog.store.locate(later.text()) + " and the later names of that history");
+                                + catalog.store.locate(later.text()) + " and the later names of that timeline");
     }
 }

@@ -1,12 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * Scheduled backups of the cluster.
+ * Scheduled backups, the log archive, and the choice of the state to restore.
  *
- * <p>Starting points: {@link dev.quorate.server.backup.BackupSchedule} writes them, and
- * {@link dev.quorate.server.backup.BackupChoice} chooses the one to restore. ADR 0043 has the rules.
+ * <ul>
+ *   <li>Writing: {@link dev.quorate.server.backup.BackupFeature} runs the {@code BackupSchedule} and the
+ *       {@code LogArchiver}.
+ *   <li>Deleting: {@code BackupRetention} decides, and {@code BackupPruner} acts. The leader prunes after each backup,
+ *       and any member prunes when its location is short of space.
+ *   <li>Restoring: {@link dev.quorate.server.backup.BackupChoice} chooses a state, and
+ *       {@link dev.quorate.server.backup.RestorePoint} reads it.
+ * </ul>
  *
- * <p>Only the leader writes backups. A backup that is in progress when its member loses the leadership is discarded,
- * and a new leader asks the other members for their last backup before it writes one.
+ * <p>Each backup has a record that names its timeline. ADRs 0043 and 0044 have the rules, and {@code backup.proto} the
+ * formats.
  */
 @NullMarked
 package dev.quorate.server.backup;

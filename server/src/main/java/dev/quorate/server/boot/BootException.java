@@ -35,7 +35,9 @@ public final class BootException extends RuntimeException {
         this.inUse = inUse;
     }
 
-    static BootException inUse(String message) {
+    /** Creates the exception for a directory that another member has locked. */
+    @API(status = API.Status.INTERNAL)
+    public static BootException inUse(String message) {
         return new BootException(message, null, true);
     }
 

@@ -8,11 +8,11 @@ import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
-import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.UrlLists;
+import dev.quorate.server.feature.MemberFeature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,19 +50,17 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
     }
 
     /**
-     * Returns what the autopilot has found.
+     * Returns the cluster that a feature has found.
      *
      * @throws BootException if the directory has data from a start without the autopilot
      */
-    static ClusterBootstrap of(MemberConfig config, @Nullable Instance stored) {
-        if (stored == null || stored.members().isEmpty()) {
+    static ClusterBootstrap of(MemberConfig config, MemberFeature.KnownCluster known) {
+        if (known.members().isEmpty()) {
             throw new BootException("data dir " + config.storage().dataDir() + " holds a store but no log: move the"
                     + " data dir away if the cluster has a leader, and this instance joins again");
         }
         return new ClusterBootstrap(
-                new Identity(stored.id(), stored.clusterId()),
-                stored.founder() ? stored.members() : List.of(),
-                stored.members());
+                new Identity(known.memberId(), known.clusterId()), known.founders(), known.members());
     }
 
     /** Derives a new cluster from the configuration alone. */

@@ -10,6 +10,7 @@ import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.PeerTransport;
 import dev.quorate.server.app.Member;
+import dev.quorate.server.datadir.DataDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -4,12 +4,14 @@ package dev.quorate.server.boot;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
+import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;
+import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.runtime.LibraryConflict;
 import dev.quorate.server.runtime.OpenParts;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -20,10 +22,37 @@ final class MemberLifecycle implements FaultHandler {
     private final OpenParts parts = new OpenParts(BootException::new);
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    private volatile @Nullable UnaryOperator<Throwable> pilot;
+    private final OpenParts front = new OpenParts(BootException::new);
+    private volatile List<MemberFeature> features = List.of();
+    private volatile @Nullable Member member;
 
     OpenParts parts() {
         return parts;
+    }
+
+    /** Returns the parts that may be opened before the member, but must be closed before it too. */
+    OpenParts front() {
+        return front;
+    }
+
+    List<MemberFeature> features() {
+        return features;
+    }
+
+    /** Takes ownership of the features, which then hear of each failure. */
+    void install(List<MemberFeature> list) {
+        list.forEach(parts::own);
+        features = list;
+    }
+
+    /** Returns the member; null until it is restored. */
+    @Nullable
+    Member member() {
+        return member;
+    }
+
+    void restored(Member restored) {
+        member = restored;
     }
 
     CompletableFuture<Void> ready() {
@@ -39,15 +68,12 @@ final class MemberLifecycle implements FaultHandler {
         return ready.isDone() && !ready.isCompletedExceptionally() && !failure.isDone() && !parts.isClosed();
     }
 
-    /** Sets the autopilot that records a removal or a corruption, and returns the failure to report. */
-    void reportFailureTo(UnaryOperator<Throwable> autopilot) {
-        pilot = autopilot;
-    }
-
-    /** Passes a failure to the autopilot, if there is one. Returns the failure to report. */
+    /** Passes a failure to the features. Returns the failure to report. */
     Throwable judged(Throwable cause) {
-        UnaryOperator<Throwable> autopilot = pilot;
-        Throwable judged = autopilot == null ? cause : autopilot.apply(cause);
+        Throwable judged = cause;
+        for (MemberFeature feature : features) {
+            judged = feature.onFailure(judged);
+        }
         if (judged instanceof RestartException) {
             LOG.atWarn().addKeyValue("reason", judged.getMessage()).log("this member stops, and starts again");
         }
@@ -73,7 +99,8 @@ final class MemberLifecycle implements FaultHandler {
         }
         try {
             cause = judged(cause);
-            if (cause instanceof MemberRemovedException && pilot != null) {
+            if (cause instanceof MemberRemovedException
+                    && features.stream().anyMatch(feature -> feature.cluster().isPresent())) {
                 LOG.warn("this member was removed from its cluster and stops; at its next start it joins again");
             } else if (cause instanceof MemberRemovedException) {
                 LOG.atWarn().addKeyValue("error", cause.getMessage()).log("server error");
@@ -101,6 +128,7 @@ final class MemberLifecycle implements FaultHandler {
     }
 
     void close() {
+        front.close();
         parts.close();
         ready.completeExceptionally(new BootException("the member was closed before it was ready"));
     }

@@ -17,7 +17,6 @@ import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.schema.HashRecord;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.VersionsRecord;
-import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.corruption.InitialCheck;
 import dev.quorate.server.corruption.MemberHashes;
@@ -109,13 +108,12 @@ final class RemoteMembers {
         return found;
     }
 
-    /** Calls the autopilot of an instance. Does not block. */
-    CompletionStage<Bytes> askAutopilot(String url, Bytes request, long timeoutNanos) {
+    /** Calls an instance that may belong to no cluster. Does not block. */
+    CompletionStage<Bytes> call(String url, String name, Bytes request, long timeoutNanos) {
         if (provider == null) {
             return CompletableFuture.failedFuture(new BootException("no peer transport is on the class path"));
         }
-        return provider.ask(url, Report.CALL, request, tls, sockets, timeoutNanos)
-                .thenApply(Answer::body);
+        return provider.ask(url, name, request, tls, sockets, timeoutNanos).thenApply(Answer::body);
     }
 
     /** Like {@code join}, but an interrupt ends the wait and the call. */

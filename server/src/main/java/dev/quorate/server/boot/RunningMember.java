@@ -12,11 +12,13 @@ import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;
-import dev.quorate.server.autopilot.AutopilotException;
 import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.StorageEngines;
+import dev.quorate.server.feature.FeatureException;
+import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.runtime.StartWaits;
-import dev.quorate.server.space.HistoryLimit;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
@@ -191,7 +193,7 @@ public final class RunningMember implements AutoCloseable {
             }
         } while (cause instanceof RestartException); // the autopilot has marked the data as corrupt
         if (cause instanceof StorageException
-                || cause instanceof AutopilotException
+                || cause instanceof FeatureException
                 || cause instanceof SnapshotException
                 || cause instanceof WalDamagedException
                 || cause instanceof UncheckedIOException
@@ -205,10 +207,13 @@ public final class RunningMember implements AutoCloseable {
         throw (RuntimeException) cause;
     }
 
-    /** Starts space management, unless the autopilot has. Returns the limit of the history, if there is one. */
+    /** Returns a feature of the member, if it is on. */
     @API(status = API.Status.INTERNAL)
-    public Optional<HistoryLimit> reclaimSpace() {
-        return startup.reclaimSpace();
+    public <T extends MemberFeature> Optional<T> feature(Class<T> type) {
+        return lifecycle.features().stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst();
     }
 
     /**
@@ -217,7 +222,7 @@ public final class RunningMember implements AutoCloseable {
      * @throws IllegalStateException if the start has failed
      */
     public Services services() {
-        Member running = startup.member();
+        Member running = lifecycle.member();
         if (running == null) {
             throw new IllegalStateException("the member does not run");
         }
@@ -270,7 +275,7 @@ public final class RunningMember implements AutoCloseable {
 
     private void closeParts() {
         synchronized (closing) {
-            Member running = startup.member();
+            Member running = lifecycle.member();
             if (running != null) {
                 // The timer that ends a transfer may itself have failed.
                 running.handOver()

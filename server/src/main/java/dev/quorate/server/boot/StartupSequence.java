@@ -8,18 +8,20 @@ import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.app.Member;
-import dev.quorate.server.autopilot.Autopilot;
-import dev.quorate.server.autopilot.MemberAutopilot;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.feature.MemberFeature;
+import dev.quorate.server.feature.MemberFeature.KnownCluster;
+import dev.quorate.server.feature.RestoredMember;
 import dev.quorate.server.node.MemberAssembly;
 import dev.quorate.server.node.RaftBootstrap;
 import dev.quorate.server.runtime.MemberSettings;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -34,63 +36,77 @@ final class StartupSequence {
         /** Opens the data directory. It calls {@code cluster} only if there is no log. */
         StoredMember openStorage(Supplier<ClusterBootstrap> cluster);
 
-        /** Finds the cluster of a member that has neither a log nor the autopilot. */
+        /** Finds the cluster of a member that has no log, if no feature manages the membership. */
         ClusterBootstrap findCluster();
 
-        MemberAssembly.Ports openAdapters(StoredMember stored);
+        Opened openAdapters(StoredMember stored);
+    }
+
+    /** The remaining steps, of a member whose storage and peer transport are open. */
+    interface Opened {
+        MemberAssembly.Ports ports();
 
         /** Returns whether the storage engine keeps its rows in memory. */
-        boolean isOnHeap(StoredMember stored);
+        boolean isOnHeap();
 
-        void restored(Member member);
+        /** Returns what the features get of a member that has loaded its data. */
+        RestoredMember restored(Member member);
 
         /** Checks the restored member against its peers, and then opens its log. */
-        RaftLog openLog(StoredMember stored, Member member, RaftBootstrap start);
+        RaftLog openLog(Member member, RaftBootstrap start);
 
         /** Starts Raft. The members in {@code asked} have to confirm that this one has not run before. */
         RaftNode startRaft(MemberAssembly assembly, StoredLog content, RaftLog log, Set<Long> asked) throws IOException;
+
+        /** Starts the background work of a member that runs Raft. */
+        void started(Member member, RaftLog log);
     }
 
-    /**
-     * A member that runs Raft.
-     *
-     * @param publication publishes the member to its cluster, and starts its autopilot; completes when it may serve
-     */
-    record Started(StoredMember stored, Member member, RaftNode node, Supplier<CompletableFuture<?>> publication) {}
+    /** A member that runs Raft. */
+    record Started(Member member, RaftNode node, List<MemberFeature> features) {
+        /** Publishes the member to its cluster. The future completes when it may serve clients. */
+        CompletableFuture<?> join() {
+            CompletableFuture<Void> published = member.publish();
+            return CompletableFuture.allOf(
+                    Stream.concat(Stream.of(published), features.stream().map(feature -> feature.join(published)))
+                            .toArray(CompletableFuture<?>[]::new));
+        }
+    }
 
     private StartupSequence() {}
 
-    /** @param autopilot null if it is off; otherwise it has found the cluster already */
-    static Started run(MemberConfig config, @Nullable Autopilot autopilot, Ports ports) throws IOException {
-        StoredMember stored = ports.openStorage(
-                () -> autopilot == null ? ports.findCluster() : ClusterBootstrap.of(config, autopilot.record()));
+    /** @param features are prepared already */
+    static Started run(MemberConfig config, List<MemberFeature> features, Ports ports) throws IOException {
+        StoredMember stored = ports.openStorage(() -> clusterOf(features)
+                .map(known -> ClusterBootstrap.of(config, known))
+                .orElseGet(ports::findCluster));
         ClusterBootstrap.Identity ids = stored.identity();
-        MemberAssembly.Ports adapters = ports.openAdapters(stored);
+        Opened opened = ports.openAdapters(stored);
         MemberAssembly assembly = MemberAssembly.restore(
-                new MemberSettings(ids.clusterId(), ids.memberId(), config, ports.isOnHeap(stored)),
-                adapters,
+                new MemberSettings(ids.clusterId(), ids.memberId(), config, opened.isOnHeap()),
+                opened.ports(),
                 stored.indexFile());
         Member member = assembly.member();
-        ports.restored(member);
-        MemberAutopilot pilot = autopilot == null
-                ? null
-                : autopilot.attach(
-                        ids.memberId(),
-                        ids.clusterId(),
-                        member,
-                        adapters.peers(),
-                        adapters.environment().faults());
-        List<dev.quorate.api.model.Member> founders = pilot == null ? List.of() : pilot.founders();
-        RaftBootstrap start = prepareLog(stored, member, founders, adapters.peers());
-        RaftLog log = ports.openLog(stored, member, start);
+        RestoredMember restored = opened.restored(member);
+        features.forEach(feature -> feature.attach(restored));
+        List<dev.quorate.api.model.Member> founders =
+                clusterOf(features).map(KnownCluster::founders).orElse(List.of());
+        RaftBootstrap start =
+                prepareLog(stored, member, founders, opened.ports().peers());
+        RaftLog log = opened.openLog(member, start);
         if (!start.bootstrap().isEmpty()) {
             log.append(start.bootstrap(), start.log().state());
         }
         // The autopilot draws a random id for each directory, so a founder cannot have run before.
         Set<Long> asked = founders.isEmpty() ? start.membersBeforeFirstElection() : Set.of();
-        RaftNode node = ports.startRaft(assembly, start.log(), log, asked);
+        RaftNode node = opened.startRaft(assembly, start.log(), log, asked);
         assembly.join(node);
-        return new Started(stored, member, node, pilot == null ? member::publish : pilot::start);
+        opened.started(member, log);
+        return new Started(member, node, features);
+    }
+
+    private static Optional<KnownCluster> clusterOf(List<MemberFeature> features) {
+        return features.stream().flatMap(feature -> feature.cluster().stream()).findFirst();
     }
 
     private static RaftBootstrap prepareLog(

@@ -22,15 +22,18 @@ import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
-import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.MemberRows;
+import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.node.RaftBootstrap;
 import dev.quorate.server.node.SurvivorLog;
 import dev.quorate.server.runtime.OpenParts;
-import dev.quorate.server.space.Volume;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.io.TimelineFile;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
@@ -226,7 +229,7 @@ record StoredMember(
     }
 
     /** With the autopilot, a forced recovery has replaced the log before the member starts. */
-    boolean forcesAsEtcd() {
+    private boolean forcesAsEtcd() {
         return config.cluster().forceNew() && !config.cluster().autopilot().enabled();
     }
 
@@ -235,7 +238,7 @@ record StoredMember(
             throw new BootException(SurvivorLog.REFUSED + SurvivorLog.REMOVED);
         }
         // etcd keeps the committed entries. A directory of the autopilot may have the last copy of a later one.
-        boolean whole = InstanceFolder.hasRecord(config.storage().dataDir()) && !log.isRemoved(log.lastIndex());
+        boolean whole = DataDir.hasAutopilotRecord(config.storage().dataDir()) && !log.isRemoved(log.lastIndex());
         long kept = whole ? log.lastIndex() : log.commitIndex();
         RaftBootstrap alone = log.aloneAfter(kept);
         if (kept < log.lastIndex()) {
@@ -244,10 +247,23 @@ record StoredMember(
                     .addKeyValue("discarded-entries", log.lastIndex() - log.commitIndex())
                     .log("--force-new-cluster discards the entries that are not known to be committed");
         }
-        if (!alone.bootstrap().isEmpty()) {
-            InstanceFolder.recordFork(config.storage().dataDir(), log, kept);
-        }
         return alone;
+    }
+
+    /** Ends the timeline if the log is forced or may be a copy. Called before the log is written. */
+    void prepareTimeline(TimelineFile timeline, RaftBootstrap start) {
+        Position end = start.storedEnd();
+        timeline.open(
+                identity().clusterId(), config.cluster().token(), config.peers().advertiseUrls(), end);
+        if (forcesAsEtcd() && content != null) {
+            Path data = config.storage().dataDir();
+            if (!start.bootstrap().isEmpty() && DataDir.hasAutopilotRecord(data)) {
+                Lineage.Fork fork = new Lineage.Fork(
+                        identity().clusterId(), survivorLog(content).commitIndex(), end);
+                Features.updateLineage(data, lineage -> timeline.fork(lineage, fork, lineage.clusterId()));
+            }
+            timeline.set(timeline.get().forkAt(end)); // a directory without a record has only a timeline
+        }
     }
 
     /** Returns the log with what the store has applied of it. */

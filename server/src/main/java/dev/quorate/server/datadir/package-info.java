@@ -3,8 +3,7 @@
  * Contents of a data directory: the places of the stores, locks, replacements that survive a crash, and the log entries
  * of etcd's v2 store.
  *
- * <p>Starting point: {@code DataDir}, which opens a data directory. Like {@code V2Data}, it is in {@code server.boot},
- * because it turns the failures of this package into a {@code BootException} with a message for the operator.
+ * <p>Starting point: {@link dev.quorate.server.datadir.DataDir}, which opens a data directory.
  */
 @NullMarked
 package dev.quorate.server.datadir;

@@ -4,7 +4,7 @@ package dev.quorate.server.node;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.raft.log.Wal;
-import dev.quorate.server.problem.SlowSyncs;
+import dev.quorate.server.problem.check.SlowSyncs;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apiguardian.api.API;
 

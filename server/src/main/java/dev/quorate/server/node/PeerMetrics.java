@@ -3,7 +3,7 @@ package dev.quorate.server.node;
 
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.raft.spi.PeerObserver;
-import dev.quorate.server.problem.PeerProblems;
+import dev.quorate.server.problem.check.PeerProblems;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;

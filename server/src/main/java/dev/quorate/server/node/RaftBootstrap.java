@@ -11,6 +11,7 @@ import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.MemberRecords;
+import dev.quorate.server.timeline.Position;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,6 +51,15 @@ public record RaftBootstrap(StoredLog log, List<Entry> bootstrap) {
     /** Continues an existing log. */
     public static RaftBootstrap of(WalContent content) {
         return new RaftBootstrap(new StoredLog(content.state(), content.snapshot(), content.entries()), List.of());
+    }
+
+    /** Returns the last entry before the new ones. */
+    public Position storedEnd() {
+        int stored = log.entries().size() - bootstrap.size();
+        Entry last = stored > 0 ? log.entries().get(stored - 1) : null;
+        return last == null
+                ? new Position(log.snapshot().term(), log.snapshot().index())
+                : new Position(last.term(), last.index());
     }
 
     /** Adds the entries of the initial members that a torn first write has left out. They must not run without them. */

@@ -15,6 +15,8 @@ import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.Commands;
 import dev.quorate.schema.MemberRecords;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +83,15 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
                 .map(Entry::term)
                 .findFirst()
                 .orElse(log.snapshot().term());
+    }
+
+    public Position positionOf(long index) {
+        return new Position(termOf(index), index);
+    }
+
+    /** Returns the point at which a forced recovery leaves this log, if it keeps the entries up to an index. */
+    public Lineage.Fork forkAfter(long index) {
+        return new Lineage.Fork(clusterId, commitIndex(), positionOf(index));
     }
 
     /** Returns the entries of a range, without its first index. */

@@ -17,7 +17,7 @@ import dev.quorate.schema.LeaseRecord;
 import dev.quorate.schema.RevisionKeys;
 import dev.quorate.schema.RoleRecord;
 import dev.quorate.schema.UserRecord;
-import dev.quorate.server.boot.StorageEngines;
+import dev.quorate.server.datadir.StorageEngines;
 import java.nio.file.Path;
 import java.util.List;
 import org.apiguardian.api.API;

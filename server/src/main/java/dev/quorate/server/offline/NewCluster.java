@@ -15,7 +15,7 @@ import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.V2StoreRecord;
-import dev.quorate.server.boot.DataDir;
+import dev.quorate.server.datadir.DataDir;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

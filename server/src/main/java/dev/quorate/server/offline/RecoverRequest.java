@@ -6,7 +6,7 @@ import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.boot.BootException;
-import dev.quorate.server.boot.DataDir;
+import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.MemberCheck;
 import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.datadir.RecoverRequests.Request;
@@ -57,10 +57,10 @@ public final class RecoverRequest {
     public boolean submit() {
         boolean running = isRunning();
         List<Path> copies = copies();
-        if (!InstanceFolder.hasRecord(data) && !copies.isEmpty()) {
+        if (!DataDir.hasAutopilotRecord(data) && !copies.isEmpty()) {
             throw new IllegalArgumentException("data dir " + data + " has only data that was set aside, in " + copies
                     + ": start the instance, and repeat the command");
-        } else if (!InstanceFolder.hasRecord(data)) {
+        } else if (!DataDir.hasAutopilotRecord(data)) {
             throw new IllegalArgumentException("data dir " + data
                     + (Files.exists(DataDir.member(data))
                             ? " has never run with the autopilot, or not since its file \"autopilot\" was moved away"

@@ -5,7 +5,7 @@ import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalDamagedException;
-import dev.quorate.server.boot.DataDir;
+import dev.quorate.server.datadir.DataDir;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * The checks that find the problems of a running member.
+ * The list of a member's problems, to which each part of the member adds its own.
  *
- * <p>Starting point: {@link dev.quorate.server.problem.MemberProblems}.
- *
- * <p>A check runs once a second on the timer, so it never waits for a lock, a peer or a read of the store.
+ * <p>Starting point: {@link dev.quorate.server.problem.ProblemList}. The package {@code problem.check} has the checks
+ * that belong to no other part.
  */
 @NullMarked
 package dev.quorate.server.problem;

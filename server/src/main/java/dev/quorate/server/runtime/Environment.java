@@ -6,7 +6,7 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotFormat;
-import dev.quorate.server.audit.AuditLog;
+import dev.quorate.server.problem.ProblemList;
 import java.util.concurrent.ScheduledExecutorService;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ public record Environment(
         Pools pools,
         @Nullable SnapshotFormat snapshots,
         @Nullable Credentials credentials,
-        @Nullable AuditLog audit,
+        @Nullable Audit audit,
         FaultHandler faults,
         MemoryBudget memory,
         ProblemList problems) {}

@@ -6,6 +6,7 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmType;
 import dev.quorate.log.Logs;
 import dev.quorate.server.app.Member;
-import dev.quorate.server.autopilot.Actions;
+import dev.quorate.server.feature.Actions;
 import dev.quorate.server.runtime.RetriedWork;
 import dev.quorate.server.space.SpaceDecision.Step;
 import java.util.Objects;

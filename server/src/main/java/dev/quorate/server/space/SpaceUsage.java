@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.server.datadir.Volume;
 
 /**
  * The space of one member, in bytes.
@@ -94,18 +95,13 @@ record SpaceUsage(
 
     /** Returns whether a defragmentation is useful, and the disk has room for the copy that it may make. */
     boolean needsDefragmentation(boolean alarm) {
-        long spare = freeBesideCopy(free, used, reserve);
+        long spare = Volume.freeBesideCopy(free, used, reserve);
         if (unused() > size / 2 && unused() >= ROUTINE_BYTES_MIN && spare >= reserve) {
             return true;
         }
         long wanted = reserve + diskMargin();
         boolean lacksRoom = !fitsQuota(size) || free < wanted;
         return alarm && lacksRoom && fitsQuota(used) && free + unused() >= wanted && spare >= 0;
-    }
-
-    /** Returns the free space that a defragmentation leaves. Writes that go on meanwhile need the reserve. */
-    static long freeBesideCopy(long free, long used, long reserve) {
-        return free - used - used / 8 - Math.max(MIB, reserve / 16);
     }
 
     /** Returns whether deletions have left noticeably more unused space than an earlier measurement shows. */

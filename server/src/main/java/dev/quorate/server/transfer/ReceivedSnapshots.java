@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.LongConsumer;
@@ -56,7 +55,8 @@ import org.slf4j.Logger;
  *
  * <p>Earlier releases remove plain files with the prefix {@code tmp} when they start, but no directories.
  *
- * <p>Thread-safe. Source: etcd v3.7.1, {@code server/etcdserver/api/snap/db.go}.
+ * <p>Any thread may call it. Its monitor guards all mutable state, and is never held during a transfer. Source: etcd
+ * v3.7.1, {@code server/etcdserver/api/snap/db.go}.
  */
 @API(status = API.Status.INTERNAL)
 public final class ReceivedSnapshots implements AutoCloseable {
@@ -75,8 +75,8 @@ public final class ReceivedSnapshots implements AutoCloseable {
     private final Path parent; // parent of the directory if it is temporary, otherwise the directory itself
     private final boolean temporary;
     private @Nullable Path folder;
-    private volatile @Nullable SpaceCheck space;
-    private final AtomicReference<@Nullable Indexed> latest = new AtomicReference<>();
+    private @Nullable SpaceCheck space;
+    private @Nullable Indexed latest;
 
     /** Tables that this process has written for an empty store, and the key index of their rows. */
     private record Indexed(Path rows, IndexBuilder keys) {}
@@ -136,7 +136,7 @@ public final class ReceivedSnapshots implements AutoCloseable {
     }
 
     /** Rejects snapshots that do not fit, before they fill the disk and before the log refers to them. */
-    public void checkSpace(SpaceCheck check) {
+    public synchronized void checkSpace(SpaceCheck check) {
         space = check;
     }
 
@@ -154,58 +154,109 @@ public final class ReceivedSnapshots implements AutoCloseable {
     public void receive(
             Snapshot snapshot, InputStream state, StorageEngine engine, SyncTimer syncs, TransferProgress.Step progress)
             throws IOException {
-        boolean besideAnother = files().stream()
-                .anyMatch(file -> name(file).matches() || file.toString().endsWith(PART));
-        byte[] start = state.readNBytes(RowStream.MAGIC.length());
-        boolean isRows = Bytes.wrap(start).equals(RowStream.MAGIC);
-        Path incoming = Files.createTempFile(
-                folder(), TEMPORARY_PREFIX + hex(snapshot.index()) + "-", (isRows ? ROWS : "") + PART);
-        Path base =
-                incoming.resolveSibling(String.valueOf(incoming.getFileName()).replace(PART, ""));
-        latest.set(null); // two indexes would need twice the memory
-        IndexBuilder keys = new IndexBuilder(JvmMemory.heapBytes() / 4);
-        try {
+        try (Transfer transfer = new Transfer(snapshot, state, engine)) {
+            transfer.run(syncs, progress);
+        } catch (UncheckedIOException e) {
+            throw new IOException(FailureText.of(Objects.requireNonNullElse(e.getCause(), e)), e);
+        } catch (SnapshotException | StorageException e) {
+            throw new IOException("rejected the snapshot at index " + snapshot.index() + ": " + FailureText.of(e), e);
+        }
+    }
+
+    /** One incoming snapshot. Closing it removes its files, unless it was kept. Confined to the receiving thread. */
+    private final class Transfer implements AutoCloseable {
+        private final Snapshot snapshot;
+        private final StorageEngine engine;
+        private final boolean besideAnother;
+        private final InputStream state;
+        private final Path incoming;
+        private final Path base; // the final name of rows, and the prefix of all files of this transfer
+        private final boolean isRows;
+        private final IndexBuilder keys = new IndexBuilder(JvmMemory.heapBytes() / 4);
+
+        Transfer(Snapshot snapshot, InputStream content, StorageEngine engine) throws IOException {
+            this.snapshot = snapshot;
+            this.engine = engine;
+            besideAnother = files().stream()
+                    .anyMatch(file -> name(file).matches() || file.toString().endsWith(PART));
+            byte[] start = content.readNBytes(RowStream.MAGIC.length());
+            state = new SequenceInputStream(new ByteArrayInputStream(start), content);
+            isRows = Bytes.wrap(start).equals(RowStream.MAGIC);
+            incoming = Files.createTempFile(
+                    folder(), TEMPORARY_PREFIX + hex(snapshot.index()) + "-", (isRows ? ROWS : "") + PART);
+            base = incoming.resolveSibling(
+                    String.valueOf(incoming.getFileName()).replace(PART, ""));
+        }
+
+        void run(SyncTimer syncs, TransferProgress.Step progress) throws IOException {
+            remember(null); // two indexes would need twice the memory
+            // An empty store adopts tables, so it needs no second copy of the rows.
             TableFiles tables = engine.tableFiles()
                     .filter(own -> isRows && ReceivedRows.hasNoKeys(engine) && own.canShare(base))
                     .orElse(null);
-            SpaceCheck check = space;
+            SpaceCheck check = spaceCheck();
             Meter meter = new Meter(check == null ? (bytes, copy) -> true : check.measure(), tables != null, progress);
-            InputStream rest = new SequenceInputStream(new ByteArrayInputStream(start), state);
-            InputStream content = TransferProgress.counting(rest, meter);
+            InputStream content = TransferProgress.counting(state, meter);
             try {
-                try (SyncedFile out = new SyncedFile(incoming)) {
-                    if (isRows) {
-                        RowStream.Reader rows = new RowStream.Reader(content);
-                        progress.expect(rows.estimatedBytes());
-                        checkIndex(ReceivedRows.save(rows, out, base, tables, keys), snapshot.mark());
-                    } else {
-                        copy(content, out);
-                    }
-                    out.finish(syncs);
-                }
-                meter.check(isRows ? ReceivedRows.pageBytes(incoming, engine) : checkFile(incoming, snapshot, engine));
+                meter.check(isRows ? saveRows(content, tables, syncs, progress) : saveFile(content, syncs));
             } catch (NoSpaceException e) {
                 remove(base);
-                meter.bytes += rest.transferTo(OutputStream.nullOutputStream());
+                meter.bytes += state.transferTo(OutputStream.nullOutputStream());
                 throw Objects.requireNonNull(check).reject(meter.bytes, meter.copyBytes(), besideAnother);
             }
             Path target = keep(incoming, isRows ? base : path(snapshot.index()), snapshot.index());
             if (tables != null) {
-                latest.set(new Indexed(base, keys));
+                remember(new Indexed(base, keys));
             }
             LOG.atInfo()
                     .addKeyValue("path", target)
                     .addKeyValue("bytes", meter.bytes)
                     .log("saved database snapshot to disk");
-        } catch (UncheckedIOException e) {
-            throw new IOException(FailureText.of(Objects.requireNonNullElse(e.getCause(), e)), e);
-        } catch (SnapshotException | StorageException e) {
-            throw new IOException("rejected the snapshot at index " + snapshot.index() + ": " + FailureText.of(e), e);
-        } finally {
+        }
+
+        /** Saves and verifies rows from a member of Quorate. Returns their {@link StorageEngine#pageBytes}. */
+        private long saveRows(
+                InputStream content, @Nullable TableFiles tables, SyncTimer syncs, TransferProgress.Step progress)
+                throws IOException {
+            try (SyncedFile out = new SyncedFile(incoming)) {
+                RowStream.Reader rows = new RowStream.Reader(content);
+                progress.expect(rows.estimatedBytes());
+                checkIndex(ReceivedRows.save(rows, out, base, tables, keys), snapshot.mark());
+                out.finish(syncs);
+            }
+            return ReceivedRows.pageBytes(incoming, engine);
+        }
+
+        /** Saves and verifies a file in the format of etcd. Returns its {@link StorageEngine#pageBytes}. */
+        private long saveFile(InputStream content, SyncTimer syncs) throws IOException {
+            try (SyncedFile out = new SyncedFile(incoming)) {
+                copy(content, out);
+                out.finish(syncs);
+            }
+            return checkFile(incoming, snapshot, engine);
+        }
+
+        @Override
+        public void close() throws IOException {
             if (!Files.exists(base)) { // otherwise the rows are complete, and need their tables
                 remove(base);
             }
         }
+    }
+
+    private synchronized @Nullable SpaceCheck spaceCheck() {
+        return space;
+    }
+
+    /** Replaces the key index of the latest tables, and returns the former one. */
+    private synchronized @Nullable Indexed remember(@Nullable Indexed next) {
+        Indexed former = latest;
+        latest = next;
+        return former;
+    }
+
+    private synchronized void forgetRemovedTables() {
+        latest = latest != null && Files.exists(latest.rows) ? latest : null;
     }
 
     private static void copy(InputStream content, OutputStream out) throws IOException {
@@ -381,7 +432,7 @@ public final class ReceivedSnapshots implements AutoCloseable {
             TransferProgress.Step progress,
             BiConsumer<Runnable, IndexBuilder> around) {
         Path found = find(mark.index());
-        Indexed indexed = latest.getAndSet(null);
+        Indexed indexed = remember(null);
         IndexBuilder built =
                 indexed != null && indexed.rows.equals(found) && ReceivedRows.hasNoKeys(engine) ? indexed.keys : null;
         IndexBuilder keys = Objects.requireNonNullElseGet(built, () -> new IndexBuilder(0));
@@ -453,7 +504,7 @@ public final class ReceivedSnapshots implements AutoCloseable {
                     remove(file);
                 }
             }
-            latest.updateAndGet(indexed -> indexed != null && Files.exists(indexed.rows) ? indexed : null);
+            forgetRemovedTables();
         } catch (IOException e) {
             LOG.atWarn().setCause(e).log("failed to remove received snapshots");
         }

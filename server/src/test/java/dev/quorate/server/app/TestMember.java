@@ -8,6 +8,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.WriteBatch;
@@ -17,6 +18,7 @@ import dev.quorate.membership.MembershipChange;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.ConfStateRecord;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.replication.LeaderCalls;
 import dev.quorate.server.replication.RequestIds;
 import dev.quorate.server.runtime.CountedMetrics;
@@ -24,7 +26,7 @@ import dev.quorate.server.runtime.Credentials;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.Pools;
-import dev.quorate.server.runtime.ProblemList;
+import dev.quorate.server.runtime.SystemClock;
 import dev.quorate.server.runtime.Threads;
 import dev.quorate.server.service.ServiceSet;
 import dev.quorate.server.transfer.ReceivedSnapshots;
@@ -65,7 +67,7 @@ public final class TestMember implements AutoCloseable {
     private final Thread testThread = Thread.currentThread();
 
     public final FakePeers peers = new FakePeers();
-    public final ProblemList problems = ProblemList.unused();
+    public final ProblemList problems = new ProblemList(new SystemClock(), Metrics.NONE);
     public final CountedMetrics metrics = new CountedMetrics();
     public final CompletableFuture<Throwable> fault = new CompletableFuture<>();
     public final List<String> pooled = new CopyOnWriteArrayList<>(); // name of the pool of each executed task

@@ -2,10 +2,16 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.Checksums;
 import dev.quorate.api.snapshot.ObjectStore;
 import dev.quorate.api.snapshot.ObjectStore.Content;
-import dev.quorate.server.archive.SegmentName;
-import dev.quorate.server.backup.BackupStore.FullException;
+import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.store.BackupBucket;
+import dev.quorate.server.backup.store.BackupFolder;
+import dev.quorate.server.backup.store.BackupName;
+import dev.quorate.server.backup.store.BackupStore;
+import dev.quorate.server.backup.store.BackupStore.FullException;
+import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -92,7 +98,7 @@ final class ArchiveLocation {
         return folder == null
                 ? encrypted(faulty(ObjectStore.class, bucket, member), world.oldestKey)
                 : faulty(
-                        BackupStore.Local.class,
+                        BackupStore.class,
                         new BackupFolder(folder, ArchiveModel.FORMAT, world.nextSerial(), () -> 0),
                         member);
     }
@@ -110,7 +116,19 @@ final class ArchiveLocation {
                         throw new FullException("not enough space");
                     }
                 }
-                case "list", "listArchive", "get" -> request(member, false);
+                case "putRecord" -> {
+                    String record = BackupName.recordOf((String) arguments[0]);
+                    ((BackupStore) proxy).delete(record);
+                    return put(member, real, List.of(record).iterator(), ((Bytes) arguments[1])::writeTo);
+                }
+                case "getRecord" -> {
+                    try {
+                        request(member, false);
+                    } catch (IOException e) { // a directory cannot tell its outage from a fault of the file
+                        throw new BackupStore.UnreadableException(e);
+                    }
+                }
+                case "list", "listArchive", "get", "verify", "checksumOf" -> request(member, false);
                 default -> {}
             }
             try {
@@ -186,12 +204,13 @@ final class ArchiveLocation {
         SegmentName segment = SegmentName.parse(name);
         Stored object = new Stored(name, log, 0, 0, 0, 0);
         if (segment != null) {
-            object = new Stored(name, log, segment.history(), segment.first(), segment.last(), segment.millis());
+            object = new Stored(
+                    name, log, segment.timeline().value(), segment.first(), segment.last(), segment.millis());
         } else if (name.endsWith(".record")) {
             KnownSnapshot known = KnownSnapshot.decode(Checksums.strip(bytes));
             long millis = Objects.requireNonNull(known.origin()).millis();
-            object =
-                    new Stored(name, log, known.historyId(), 0, known.position().index(), millis);
+            object = new Stored(
+                    name, log, known.timelineId().value(), 0, known.position().index(), millis);
         }
         stored.put(name, object);
         damaged.remove(name);
@@ -218,7 +237,7 @@ final class ArchiveLocation {
     }
 
     List<Stored> segments(long history) {
-        String prefix = SegmentName.prefix(history);
+        String prefix = SegmentName.prefix(new TimelineId(history));
         return List.copyOf(stored.subMap(prefix, prefix + "~").values());
     }
 

@@ -8,14 +8,19 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.LogReader;
+import dev.quorate.raft.spi.LogReader.Slice;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.schema.Buckets;
-import dev.quorate.server.archive.LogMark;
-import dev.quorate.server.archive.LogSource;
+import dev.quorate.server.backup.segment.LogMark;
+import dev.quorate.server.backup.segment.LogSource;
 import dev.quorate.server.config.BackupConfig;
-import dev.quorate.server.node.Position;
 import dev.quorate.server.runtime.CountedMetrics;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.TimelineState;
+import dev.quorate.server.timeline.io.TimelineExchange;
+import dev.quorate.server.timeline.io.TimelineFile;
 import dev.quorate.server.transfer.SnapshotView;
 import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.io.IOException;
@@ -36,7 +41,7 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
     final Cluster cluster;
     final long id;
     final ArchiveLocation location;
-    final HistoryFile history = new HistoryFile(null);
+    final TimelineFile history = new TimelineFile(null);
     final CountedMetrics metrics = new CountedMetrics();
     final BackupSchedule schedule;
     boolean killed;
@@ -71,7 +76,7 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
     }
 
     /** Starts a process in a place of the cluster, and kills the one that was there. */
-    ArchiveMember(ArchiveModel world, Cluster cluster, int place, long id, BackupHistory stored, long dropped) {
+    ArchiveMember(ArchiveModel world, Cluster cluster, int place, long id, TimelineState stored, long dropped) {
         this.world = world;
         this.cluster = cluster;
         this.id = id;
@@ -80,16 +85,15 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
         durable = applied;
         location = world.locations.get(place % world.locations.size());
         history.set(stored);
+        BackupConfig config = BackupConfig.DEFAULTS
+                .withInterval(world.interval)
+                .withRetention(world.retention)
+                .withLogInterval(ArchiveModel.LOG_INTERVAL);
+        TimelineExchange exchange = new TimelineExchange(history, this, this, Runnable::run, world.random::nextLong);
         schedule = new BackupSchedule(
-                BackupConfig.DEFAULTS
-                        .withInterval(world.interval)
-                        .withRetention(world.retention)
-                        .withLogInterval(ArchiveModel.LOG_INTERVAL),
-                this,
+                new BackupHost(config, this, exchange, this, metrics, world.turns, 300_000_000),
                 location.openFor(this),
-                new HistoryExchange(history, this, this, Runnable::run, world.random::nextLong),
-                this,
-                new BackupSchedule.Platform(this, metrics, world.turns, 300_000_000));
+                this);
         if (place < cluster.members.size()) {
             cluster.members.set(place, this).killed = true;
         } else {
@@ -102,7 +106,7 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
     }
 
     /** Applies the committed entries. Its disk may lag behind. */
-    void catchUp() {
+    void applyCommitted() {
         applied = isConnected() ? cluster.log.lastIndex() : applied;
         durable = world.nowMillis < slowDiskUntil ? Math.min(applied, durable + world.random.nextInt(3)) : applied;
     }
@@ -118,8 +122,8 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
     }
 
     @Override
-    public boolean hasSkipped(long revision) {
-        return world.skipped.stream().anyMatch(range -> range.test(revision));
+    public Lineage lineage() {
+        return new Lineage(1, world.skipped, null, 0);
     }
 
     @Override
@@ -128,7 +132,7 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
     }
 
     @Override
-    public Position position() {
+    public Position catchUp() {
         if (!isConnected()) {
             throw new IllegalStateException("request timed out");
         }

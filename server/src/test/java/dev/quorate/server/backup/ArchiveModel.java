@@ -15,11 +15,14 @@ import dev.quorate.server.backup.ArchiveLocation.Fault;
 import dev.quorate.server.backup.ArchiveMember.Cluster;
 import dev.quorate.server.backup.ArchiveRestores.Restored;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.node.Position;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.SystemClock;
 import dev.quorate.server.runtime.Threads;
 import dev.quorate.server.simulation.RowFiles;
+import dev.quorate.server.timeline.Ancestry;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.TimelineState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +32,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +58,7 @@ final class ArchiveModel {
     final ArchiveRules rules = new ArchiveRules(this);
     final Set<String> events = new TreeSet<>();
     final List<ArchiveLocation> locations = new ArrayList<>();
-    final List<LongPredicate> skipped = new ArrayList<>(); // revisions
+    final List<Lineage.Fork> skipped = new ArrayList<>(); // revisions
     final Duration interval;
     final int retention;
     final int sliceEntries;
@@ -81,7 +83,7 @@ final class ArchiveModel {
     /** A copy of all volumes of a cluster. */
     private record Volumes(ArchiveLog log, long index, List<Volume> members) {}
 
-    private record Volume(long id, BackupHistory history, long dropped) {}
+    private record Volume(long id, TimelineState history, long dropped) {}
 
     ArchiveModel(long seed, Path work) throws IOException {
         this.seed = seed;
@@ -139,7 +141,7 @@ final class ArchiveModel {
     Set<String> run(int seconds) throws IOException {
         try {
             ArchiveLog log = new ArchiveLog(this, new MapStorageEngine(Buckets.ALL), firstEntry(), 0);
-            start(new Cluster(log), BackupHistory.NONE);
+            start(new Cluster(log), Ancestry.NONE);
             for (int second = 0; second < seconds; second++) {
                 disturbLocation(locations.get(random.nextInt(locations.size())));
                 disturbMember(running.get(random.nextInt(running.size())));
@@ -177,7 +179,7 @@ final class ArchiveModel {
         }
         for (Cluster cluster : running) {
             for (ArchiveMember member : cluster.members) {
-                member.catchUp();
+                member.applyCommitted();
                 member.schedule.tick();
             }
         }
@@ -232,7 +234,7 @@ final class ArchiveModel {
             case 5 -> {
                 if (whole && member != leader && hasAgreed(cluster)) {
                     cluster.log.changeMember(ConfChange.Type.REMOVE_NODE, member.id);
-                    join(cluster, place, BackupHistory.NONE);
+                    join(cluster, place, Ancestry.NONE);
                 }
             }
             case 6, 7, 8 -> member.dropped = Math.max(member.dropped, member.durable - random.nextInt(20));
@@ -247,10 +249,8 @@ final class ArchiveModel {
 
     /** A cluster that loses the id of its history makes the seeds wait, which {@link BackupModel} covers. */
     private static boolean hasAgreed(Cluster cluster) {
-        long id = cluster.leader().history.get().id();
-        return id != 0
-                && cluster.members.stream()
-                        .allMatch(member -> member.history.get().id() == id);
+        long id = Timelines.idOf(cluster.leader().history.get());
+        return id != 0 && cluster.members.stream().allMatch(member -> Timelines.idOf(member.history.get()) == id);
     }
 
     private void elect(Cluster cluster, int place) {
@@ -262,7 +262,7 @@ final class ArchiveModel {
     }
 
     /** Adds a member that gets the store as a snapshot, and so has no earlier entries. */
-    private void join(Cluster cluster, int place, BackupHistory history) {
+    private void join(Cluster cluster, int place, TimelineState history) {
         long id = nextSerial();
         cluster.log.changeMember(ConfChange.Type.ADD_NODE, id);
         new ArchiveMember(this, cluster, place, id, history, cluster.log.lastIndex());
@@ -302,7 +302,7 @@ final class ArchiveModel {
         running.remove(cluster);
     }
 
-    private void start(Cluster cluster, BackupHistory first) {
+    private void start(Cluster cluster, TimelineState first) {
         for (int place = 0; place < 3; place++) {
             join(cluster, place, first);
         }
@@ -317,7 +317,7 @@ final class ArchiveModel {
         copy.log.descendFrom(volumes.log, volumes.index);
         for (Volume volume : volumes.members) {
             new ArchiveMember(this, copy, copy.members.size(), volume.id, volume.history, volume.dropped);
-            rules.shared(volume.history.id());
+            rules.shared(Timelines.idOf(volume.history));
         }
         elect(copy, random.nextInt(3));
         running.add(copy);
@@ -332,7 +332,7 @@ final class ArchiveModel {
         Cluster next = new Cluster(new ArchiveLog(this, state.rows(), state.entry(), raised(state.revision())));
         next.log.descendFrom(old.log, fork);
         stop(old);
-        start(next, survivor.history.get().forkedAt(new Position(state.entry().term(), fork)));
+        start(next, survivor.history.get().forkAt(new Position(state.entry().term(), fork)));
         events.add("recovered");
     }
 
@@ -350,7 +350,7 @@ final class ArchiveModel {
 
     private long raised(long revision) {
         long next = revision + 1000 * nextSerial();
-        skipped.add(any -> any > revision && any < next);
+        skipped.add(Timelines.skipping(revision, next));
         return next;
     }
 

@@ -12,10 +12,13 @@ import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.LogReplay;
-import dev.quorate.server.archive.LogMark;
-import dev.quorate.server.archive.SegmentName;
 import dev.quorate.server.backup.ArchiveLocation.Stored;
-import dev.quorate.server.backup.BackupHistories.Span;
+import dev.quorate.server.backup.BackupTimelines.Span;
+import dev.quorate.server.backup.segment.LogMark;
+import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.timeline.Ancestry;
+import dev.quorate.server.timeline.TimelineId;
+import dev.quorate.server.timeline.TimelineState;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,15 +39,15 @@ final class ArchiveRestores {
     private static final String OLDER = "a restore never gives an older state silently";
     private static final String REMEDY = "the error of a restore has a remedy that works";
 
-    private static final Pattern REVISION = Pattern.compile("--history=(\\w+) --rev=(\\d+)");
-    private static final Pattern HISTORY = Pattern.compile("(?:choose one of |--history=)(\\w+)");
+    private static final Pattern REVISION = Pattern.compile("--timeline=(\\w+) --rev=(\\d+)");
+    private static final Pattern HISTORY = Pattern.compile("(?:choose one of |--timeline=)(\\w+)");
     private static final Pattern SEGMENTS = Pattern.compile("move away (\\S+) and the later names");
     private static final Pattern BACKUP = Pattern.compile("(\\S*/backup-\\S+\\w).*[Mm]ove (it|the other backups) away");
 
     private final ArchiveModel world;
 
     /** @param history of a cluster that is restored from it */
-    record Restored(ArchiveLog log, long id, long index, long revision, StorageReader rows, BackupHistory history) {}
+    record Restored(ArchiveLog log, long id, long index, long revision, StorageReader rows, TimelineState history) {}
 
     /** A restore that may fail with {@link SnapshotException}. */
     private interface Attempt {
@@ -57,7 +60,7 @@ final class ArchiveRestores {
 
     /** Restores the latest state, a time and a revision. */
     void check(ArchiveLocation location) throws IOException {
-        BackupHistories all = new BackupHistories(location.open());
+        BackupTimelines all = new BackupTimelines(location.open());
         if (all.spans().isEmpty()) {
             return;
         }
@@ -73,9 +76,10 @@ final class ArchiveRestores {
         follow(location, () -> checkTime(location, millis, fetch(location, any -> any.atTime(null, millis))), 0);
 
         long revision = between(span.first().revision(), span.last().revision());
-        boolean sound = !location.wasDamaged && !world.rules.isShared(span.history());
+        boolean sound =
+                !location.wasDamaged && !world.rules.isShared(span.timeline().value());
         try {
-            fetchRevision(location, span.history(), revision);
+            fetchRevision(location, span.timeline().value(), revision);
         } catch (SnapshotException e) {
             world.require(!sound, "each revision of a span can be restored", FailureText.of(e));
         }
@@ -97,8 +101,7 @@ final class ArchiveRestores {
                 && !world.ambiguous;
         try {
             Restored last = fetch(
-                    location,
-                    any -> any.latest(plain ? null : leader.history.get().id()));
+                    location, any -> any.latest(plain ? null : new TimelineId(Timelines.idOf(leader.history.get()))));
             world.require(
                     last.log == leader.cluster.log && last.index == last.log.lastIndex(),
                     ArchiveRules.PROGRESS,
@@ -125,7 +128,7 @@ final class ArchiveRestores {
                 world.events.add("remedy followed");
             } else if (history.find()) {
                 long id = Long.parseUnsignedLong(history.group(1), 16);
-                follow(location, () -> fetch(location, any -> any.latest(id)), depth);
+                follow(location, () -> fetch(location, any -> any.latest(new TimelineId(id))), depth);
             } else if (!error.contains(" does not have ")) {
                 world.require(moveAway(error, () -> follow(location, attempt, depth + 1)), REMEDY, error);
             }
@@ -143,7 +146,7 @@ final class ArchiveRestores {
                     Map<Stored, byte[]> moved = new HashMap<>();
                     for (Stored object : List.copyOf(location.stored.values())) {
                         if (named.isSegment()
-                                ? object.name().startsWith(SegmentName.prefix(named.history()))
+                                ? object.name().startsWith(SegmentName.prefix(new TimelineId(named.history())))
                                         && object.name().compareTo(named.name()) >= 0
                                 : object.backup().equals(named.name())) {
                             moved.put(object, location.read(object.name()));
@@ -208,13 +211,13 @@ final class ArchiveRestores {
         }
     }
 
-    private Restored fetch(ArchiveLocation location, Function<BackupHistories, RestorePoint> choice)
+    private Restored fetch(ArchiveLocation location, Function<BackupTimelines, RestorePoint> choice)
             throws IOException {
-        return restore(choice.apply(new BackupHistories(location.open())), null);
+        return restore(choice.apply(new BackupTimelines(location.open())), null);
     }
 
     private void fetchRevision(ArchiveLocation location, long history, long revision) throws IOException {
-        long reached = fetch(location, any -> any.atRevision(history, revision)).revision;
+        long reached = fetch(location, any -> any.atRevision(new TimelineId(history), revision)).revision;
         world.require(reached == revision, OLDER, reached + " instead of " + revision);
     }
 
@@ -240,8 +243,8 @@ final class ArchiveRestores {
             world.events.add("replayed");
         }
         long id = point != null
-                ? point.historyId()
-                : Objects.requireNonNull(chosen).historyId();
+                ? point.timelineId().value()
+                : Objects.requireNonNull(chosen).timelineId().value();
         List<Object> content = ArchiveLog.content(engine);
         ArchiveLog found = null;
         for (ArchiveLog log : world.rules.writersOf(id)) {
@@ -253,7 +256,7 @@ final class ArchiveRestores {
             }
         }
         world.require(found != null, REAL, reached);
-        BackupHistory history = chosen == null ? BackupHistory.NONE : chosen.restoredHistory();
+        TimelineState history = chosen == null ? Ancestry.NONE : chosen.restoredAncestry();
         return new Restored(Objects.requireNonNull(found), id, reached.index(), reached.revision(), engine, history);
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.server.backup;
 
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.server.backup.ArchiveLocation.Stored;
+import dev.quorate.server.backup.store.BackupName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -122,7 +123,7 @@ final class ArchiveRules {
         ArchiveLog own = member.cluster.log;
         Stored described = location.stored.getOrDefault(BackupName.recordOf(object.name()), object);
         if (isShared(described.history())
-                && (object.isSegment() || member.history.get().id() != described.history())) {
+                && (object.isSegment() || Timelines.idOf(member.history.get()) != described.history())) {
             return; // names and records do not tell the copy from the log that this one descends from
         }
         world.require(own.has(described.log(), described.last()), OWNER, object.name());
@@ -169,7 +170,7 @@ final class ArchiveRules {
     /** Called after more backups than the retention keeps. Late uploads and damage leave objects without an owner. */
     void checkBounds(ArchiveMember leader) {
         ArchiveLocation location = leader.location;
-        long history = leader.history.get().id();
+        long history = Timelines.idOf(leader.history.get());
         List<Stored> own = location.backups().stream()
                 .filter(backup -> backup.history() == history && !location.damaged.contains(backup.name()))
                 .toList();

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.server.archive.SegmentName;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.store.BackupBucket;
+import dev.quorate.server.backup.store.BackupStore;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -46,8 +48,11 @@ class BackupBucketTest extends BackupStoreContract {
         addBackup(10, true);
         addBackup(15, false);
         addBackup(20, true);
-        store(1).put(List.of(SegmentName.before(7, 20) + "-11-1-20-20.log").iterator(), out -> {});
-        RestorePoint point = new BackupHistories(store(1)).atRevision(null, 17);
+        store(1).put(
+                        List.of(SegmentName.before(new TimelineId(7), 20) + "-11-1-20-20.log")
+                                .iterator(),
+                        out -> {});
+        RestorePoint point = new BackupTimelines(store(1)).atRevision(null, 17);
         assertThat(point.start().revision()).isEqualTo(10);
         assertThat(point.entriesMax()).isEqualTo(10);
     }
@@ -67,7 +72,6 @@ class BackupBucketTest extends BackupStoreContract {
                 .addRecord(
                         put(store(1), ""),
                         new BackupContent(index, new Position(1, index), false, Set.of(), Set.of(), Bytes.EMPTY),
-                        new BackupOrigin(
-                                new BackupHistory(7, 0, 0, Map.of(), Map.of()), ArchiveModel.OWNER, index, scheduled));
+                        new BackupOrigin(Timelines.of(7), ArchiveModel.OWNER, index, scheduled));
     }
 }

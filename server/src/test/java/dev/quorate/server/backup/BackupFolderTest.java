@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.files.DurableFiles;
-import dev.quorate.server.backup.BackupStore.FullException;
+import dev.quorate.server.backup.store.BackupFolder;
+import dev.quorate.server.backup.store.BackupName;
+import dev.quorate.server.backup.store.BackupStore;
+import dev.quorate.server.backup.store.BackupStore.FullException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,12 @@ import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.server.backup.ModelCluster.Node;
 import dev.quorate.server.backup.ModelVolume.Written;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.backup.store.BackupName;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.Timeline;
+import dev.quorate.server.timeline.TimelineState;
+import dev.quorate.server.timeline.io.TimelineFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -226,7 +231,11 @@ final class BackupModel {
         int survivor = random.nextInt(3);
         for (Node node : old.nodes) {
             if (node.number == survivor) {
-                new HistoryFile(next.place(survivor, node.id, node).data).forkAt(new Position(old.term, fork));
+                new TimelineFile(next.place(survivor, node.id, node).data)
+                        .fork(
+                                Lineage.of(old.clusterId),
+                                new Lineage.Fork(old.clusterId, fork, new Position(old.term, fork)),
+                                next.clusterId);
             } else {
                 next.removed.add(node.id);
                 next.place(node.number, nextSerial(), null);
@@ -251,7 +260,7 @@ final class BackupModel {
     /** Copies all volumes, and puts them back after the next backup. The log then grows beyond that backup. */
     private @Nullable ModelCluster rollBack(ModelCluster old) throws IOException {
         ModelCluster next = copy(old, old.site, old.token);
-        BackupHistory copied = new HistoryFile(old.leader().data).get();
+        TimelineState copied = new TimelineFile(old.leader().data).get();
         old.index += 3;
         rules.tick(old, old.leader());
         if (old.nodes.stream().anyMatch(node -> node.down)
@@ -259,7 +268,8 @@ final class BackupModel {
                         .list().stream()
                                 .map(BackupCatalog.Entry::origin)
                                 .anyMatch(origin -> origin != null
-                                        && origin.history().equals(copied.withSerial(copied.serial() + 1)))) {
+                                        && copied instanceof Timeline held
+                                        && origin.timeline().equals(held.withSerial(held.serial() + 1)))) {
             return null;
         }
         next.leader = old.leader;
@@ -307,7 +317,7 @@ final class BackupModel {
         next.revision = file.revision() + 1000 * nextSerial();
         next.removed.addAll(chosen.content().memberIds());
         next.removed.removeAll(next.ids());
-        new HistoryFile(next.leader().data).set(chosen.restoredHistory());
+        new TimelineFile(next.leader().data).set(chosen.restoredAncestry());
         return next;
     }
 
@@ -324,12 +334,11 @@ final class BackupModel {
     /** An operator copies a snapshot of {@code recover}, with its record, into a backup directory. */
     private void export(ModelCluster cluster) throws IOException {
         Node node = cluster.leader();
-        BackupHistory history = new HistoryFile(node.data).get();
-        if (history.id() != 0 && !node.volume().immutable) {
+        if (new TimelineFile(node.data).get() instanceof Timeline history && !node.volume().immutable) {
             String name = saveFile(cluster, node);
             new BackupCatalog(node.volume())
                     .addRecord(name, new BackupOrigin(history, node.owner(), node.wallMillis(), false));
-            rules.added(cluster, node.volume(), name, history.id(), false);
+            rules.added(cluster, node.volume(), name, history.id().value(), false);
         }
     }
 }

@@ -6,6 +6,8 @@ import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.ModelCluster.Node;
 import dev.quorate.server.backup.ModelVolume.Written;
+import dev.quorate.server.backup.store.BackupName;
+import dev.quorate.server.timeline.io.TimelineFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +66,7 @@ final class BackupRules {
         boolean due = isDue(cluster, node);
         node.schedule().tick();
         node.schedule().tick(); // the check of the directory
-        long id = new HistoryFile(node.data).get().id();
+        long id = Timelines.idOf(new TimelineFile(node.data).get());
         require(id == 0 || logs.computeIfAbsent(id, any -> cluster) == cluster || !node.isLeader(), WRITER, id);
         beginnings.putIfAbsent(id, world.nextSerial());
         List<String> names = volume.backups();
@@ -104,11 +106,11 @@ final class BackupRules {
                         && Objects.requireNonNull(record).position().equals(cluster.position())
                         && record.revision() == cluster.revision
                         && record.content().corrupt() == cluster.corrupt
-                        && logs.get(origin.history().id()) == cluster,
+                        && logs.get(origin.timeline().id().value()) == cluster,
                 WRITER,
                 entry);
         require(backups <= node.volume().capacity, RESERVE, entry);
-        added(cluster, node.volume(), entry.name(), origin.history().id(), true);
+        added(cluster, node.volume(), entry.name(), origin.timeline().id().value(), true);
         world.events.add("backup");
     }
 

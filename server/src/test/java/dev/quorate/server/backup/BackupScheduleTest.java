@@ -11,10 +11,20 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
-import dev.quorate.server.backup.HistoryExchange.Status;
+import dev.quorate.server.backup.store.BackupBucket;
+import dev.quorate.server.backup.store.BackupFolder;
+import dev.quorate.server.backup.store.BackupName;
+import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.config.BackupConfig;
-import dev.quorate.server.node.Position;
 import dev.quorate.server.runtime.CountedMetrics;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.SeenBackups;
+import dev.quorate.server.timeline.Timeline;
+import dev.quorate.server.timeline.TimelineId;
+import dev.quorate.server.timeline.TimelineStatus;
+import dev.quorate.server.timeline.io.TimelineExchange;
+import dev.quorate.server.timeline.io.TimelineFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +55,7 @@ class BackupScheduleTest {
     private static final Duration INTERVAL = Duration.ofHours(6);
 
     private static final BackupOwner OWNER = BackupOwner.of("token", List.of(TextSnapshots.peerUrl(1)));
-    private static final BackupHistory HISTORY = new BackupHistory(7, 0, 0, Map.of(), Map.of());
+    private static final Timeline HISTORY = Timelines.of(7);
 
     @TempDir
     Path work;
@@ -59,9 +69,9 @@ class BackupScheduleTest {
     private Runnable duringWrite = () -> {};
     private String content = "good";
     private final CountedMetrics metrics = new CountedMetrics();
-    private final Map<Long, Status> peers = new HashMap<>();
+    private final Map<Long, TimelineStatus> peers = new HashMap<>();
     private final Map<String, PeerCalls.Handler> handlers = new HashMap<>();
-    private final HistoryFile history = new HistoryFile(null);
+    private final TimelineFile history = new TimelineFile(null);
     private @Nullable BackupSchedule schedule;
 
     private final class Cluster implements BackedUpCluster {
@@ -76,8 +86,8 @@ class BackupScheduleTest {
         }
 
         @Override
-        public boolean hasSkipped(long revision) {
-            return recovered;
+        public Lineage lineage() {
+            return new Lineage(9, recovered ? List.of(Timelines.skipping(0, 100)) : List.of(), null, 0);
         }
 
         @Override
@@ -86,7 +96,7 @@ class BackupScheduleTest {
         }
 
         @Override
-        public Position position() {
+        public Position catchUp() {
             return new Position(1, 5);
         }
 
@@ -123,9 +133,9 @@ class BackupScheduleTest {
         @Override
         public CompletionStage<Bytes> call(long memberId, String name, Bytes request, long timeoutNanos) {
             called.add(memberId);
-            Status status = peers.get(memberId);
-            return status != null && name.equals(HistoryExchange.CALL)
-                    ? CompletableFuture.completedFuture(status.encode().toBytes())
+            TimelineStatus status = peers.get(memberId);
+            return status != null && name.equals(TimelineExchange.CALL)
+                    ? CompletableFuture.completedFuture(status.encode())
                     : CompletableFuture.failedFuture(
                             new PeerCallException(PeerCallException.Reason.NOT_HANDLED, "404 page not found"));
         }
@@ -153,14 +163,13 @@ class BackupScheduleTest {
                 return now.toEpochMilli();
             }
         };
-        history.set(HISTORY.withSerial(history.get().serial()));
+        history.set(HISTORY.withSerial(Timelines.serialOf(history.get())));
+        BackupConfig config = new BackupConfig(Optional.of(work.resolve("backups")), INTERVAL, 2);
+        TimelineExchange exchange = new TimelineExchange(history, new Cluster(), new Calls(), Runnable::run, () -> 9);
         schedule = new BackupSchedule(
-                new BackupConfig(Optional.of(work.resolve("backups")), INTERVAL, 2),
-                new Cluster(),
+                new BackupHost(config, new Cluster(), exchange, clock, metrics, worker, TimeUnit.SECONDS.toNanos(1)),
                 store,
-                new HistoryExchange(history, new Cluster(), new Calls(), Runnable::run, () -> 9),
-                null,
-                new BackupSchedule.Platform(clock, metrics, worker, TimeUnit.SECONDS.toNanos(1)));
+                null);
     }
 
     private BackupSchedule schedule() {
@@ -190,11 +199,11 @@ class BackupScheduleTest {
         }
     }
 
-    private static Status status(long lastMillis, boolean running) {
-        return new Status(lastMillis, running, HISTORY, BackupHistory.NONE);
+    private static TimelineStatus status(long lastMillis, boolean running) {
+        return new TimelineStatus(HISTORY, running, lastMillis, 0, SeenBackups.NONE);
     }
 
-    private void addBackup(String name, @Nullable BackupHistory writer) throws IOException {
+    private void addBackup(String name, @Nullable Timeline writer) throws IOException {
         Path file = Files.writeString(
                 Files.createDirectories(work.resolve("backups")).resolve(name), ROWS + "good");
         if (writer != null) {
@@ -225,7 +234,7 @@ class BackupScheduleTest {
     void aFollowerReportsThatItsKeysDoNotFitTheLatestBackupOfItsHistory() throws IOException {
         MemoryBucket bucket = new MemoryBucket(10);
         createWith(withKeys(bucket, 2));
-        upload(withKeys(bucket, 1), new BackupHistory(8, 0, 0, Map.of(), Map.of()));
+        upload(withKeys(bucket, 1), Timelines.of(8));
         pass(Duration.ofMinutes(1));
         assertThat(schedule().problems())
                 .as("another cluster may have another key")
@@ -252,13 +261,15 @@ class BackupScheduleTest {
         for (BackupStore store : List.of(withKeys(bucket, 2), new BackupBucket(bucket, null))) {
             createWith(store);
             pass(Duration.ofMinutes(10));
-            assertThat(history.get().serial()).as("backups that were begun").isZero();
+            assertThat(Timelines.serialOf(history.get()))
+                    .as("backups that were begun")
+                    .isZero();
             assertThat(schedule().problems()).singleElement().asString().contains("a new prefix");
         }
 
         createWith(withKeys(bucket, 2, 1));
         pass(Duration.ofMinutes(1));
-        assertThat(history.get().serial()).isPositive();
+        assertThat(Timelines.serialOf(history.get())).isPositive();
     }
 
     @Test
@@ -270,7 +281,9 @@ class BackupScheduleTest {
         pass(Duration.ofMinutes(10));
         bucket.objects.replaceAll((name, bytes) -> name.endsWith(".age") ? new byte[0] : bytes);
         pass(Duration.ofMinutes(10));
-        assertThat(history.get().serial()).as("backups that were begun").isZero();
+        assertThat(Timelines.serialOf(history.get()))
+                .as("backups that were begun")
+                .isZero();
     }
 
     @Test
@@ -279,9 +292,9 @@ class BackupScheduleTest {
         upload(withKeys(bucket, 1), HISTORY);
         leader = true;
         createWith(new BackupBucket(bucket, null));
-        history.forkAt(Position.START);
+        history.set(history.get().forkAt(Position.START));
         pass(Duration.ofMinutes(10));
-        assertThat(history.get().id()).isNotEqualTo(HISTORY.id());
+        assertThat(Timelines.idOf(history.get())).isNotEqualTo(HISTORY.id().value());
         assertThat(schedule().problems()).singleElement().asString().contains("a new prefix");
     }
 
@@ -299,7 +312,7 @@ class BackupScheduleTest {
         return new BackupBucket(bucket, new MemoryBucket.Keys(List.of(keys)));
     }
 
-    private static void upload(BackupStore store, BackupHistory writer) throws IOException {
+    private static void upload(BackupStore store, Timeline writer) throws IOException {
         String name = store.put(List.of(OTHER).iterator(), out -> {});
         new BackupCatalog(store).addRecord(name, BackupContent.NONE, new BackupOrigin(writer, OWNER, 1, true));
     }
@@ -455,13 +468,13 @@ class BackupScheduleTest {
     @Test
     void reportsItsLastBackupToOtherMembers() throws IOException {
         addBackup(OTHER, HISTORY);
-        Status status = Status.decode(Objects.requireNonNull(handlers.get(HistoryExchange.CALL))
+        TimelineStatus status = TimelineStatus.decode(Objects.requireNonNull(handlers.get(TimelineExchange.CALL))
                 .answer(Bytes.EMPTY)
                 .toCompletableFuture()
                 .join());
         assertThat(status.lastMillis())
                 .isEqualTo(Instant.parse("2026-05-01T05:30:00Z").toEpochMilli());
-        assertThat(status.running()).isFalse();
+        assertThat(status.writing()).isFalse();
     }
 
     @Test
@@ -478,10 +491,10 @@ class BackupScheduleTest {
 
     @Test
     void adoptsAHistoryOnlyFromItsLeader() {
-        BackupHistory next = new BackupHistory(8, 0, 0, Map.of(HISTORY.id(), new Position(1, 5)), Map.of());
+        Timeline next = new Timeline(new TimelineId(8), 0, HISTORY.forkAt(new Position(1, 5)));
         for (long caller : List.of(3L, 2L)) {
             assertThat(history.get()).isEqualTo(HISTORY);
-            Objects.requireNonNull(handlers.get(HistoryExchange.CALL))
+            Objects.requireNonNull(handlers.get(TimelineExchange.CALL))
                     .answer(new ProtoWriter()
                             .varint(1, caller)
                             .bytes(2, next.encode())
@@ -495,7 +508,7 @@ class BackupScheduleTest {
     @Test
     void reportsAnotherLiveClusterWithItsTokenAndAddresses() throws IOException {
         leader = true;
-        addBackup(OTHER, new BackupHistory(8, 0, 0, Map.of(), Map.of()));
+        addBackup(OTHER, Timelines.of(8));
         pass(Duration.ZERO);
         assertThat(files()).hasSize(2);
         assertThat(schedule().problems()).singleElement().matches(ProblemCode.BACKUP_CONFLICT::is);

@@ -4,8 +4,13 @@ package dev.quorate.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.snapshot.ObjectStore.Item;
-import dev.quorate.server.archive.SegmentName;
+import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.store.BackupName;
+import dev.quorate.server.backup.store.BackupStore;
+import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -32,8 +37,10 @@ abstract class BackupStoreContract {
         assertThat(store(1).findAny()).isEmpty();
         String name = put(store(1), ROWS + "good");
         String record = BackupName.recordOf(name);
-        assertThat(store(1).put(List.of(record).iterator(), out -> out.write(7)))
-                .isEqualTo(record);
+        assertThat(store(2).getRecord(name)).isEmpty();
+        store(1).putRecord(name, Bytes.utf8("of an earlier backup"));
+        store(1).putRecord(name, Bytes.utf8("record"));
+        assertThat(store(2).getRecord(name)).contains(TextSnapshots.bytes("record"));
         assertThat(BackupName.millisOf(name)).isZero();
         assertThat(store(2).list()).extracting(Item::name).containsExactlyInAnyOrder(name, record);
         assertThat(store(2).get(name)).hasContent(ROWS + "good");
@@ -61,13 +68,17 @@ abstract class BackupStoreContract {
         List<String> names = new ArrayList<>();
         String backup = store(1).put(BackupName.from(0), out -> {
             for (long last : List.of(9L, 10L, 11L)) { // one member writes both at the same time
-                String name = SegmentName.before(7, last) + "-1-1-1-1.log";
+                String name = SegmentName.before(new TimelineId(7), last) + "-1-1-1-1.log";
                 names.add(store(1).put(List.of(name).iterator(), segment -> segment.write(7)));
             }
-            store(1).put(List.of(SegmentName.before(8, 12) + "-1-1-1-1.log").iterator(), segment -> segment.write(8));
+            store(1).put(
+                            List.of(SegmentName.before(new TimelineId(8), 12) + "-1-1-1-1.log")
+                                    .iterator(),
+                            segment -> segment.write(8));
             out.write(TextSnapshots.bytes(ROWS + "good"));
         });
-        assertThat(store(2).listArchive(SegmentName.prefix(7), SegmentName.before(7, 10)))
+        assertThat(store(2).listArchive(
+                                SegmentName.prefix(new TimelineId(7)), SegmentName.before(new TimelineId(7), 10)))
                 .isEqualTo(names.subList(1, 3));
         assertThat(store(2).listArchive(SegmentName.FOLDER, ""))
                 .hasSize(4)
@@ -76,6 +87,20 @@ abstract class BackupStoreContract {
         assertThat(store(2).list()).extracting(Item::name).containsExactly(backup);
         store(2).delete(backup);
         assertThat(store(2).findAny()).isPresent();
+    }
+
+    @Test
+    void opensABackupWithoutARecordUnlessRecordsAreRequired() throws IOException {
+        String name = put(store(1), ROWS + "good");
+        store(2).checkKey(name);
+        assertThat(store(2).openWithoutRecord(name, true).isPresent()).isNotEqualTo(store(2).requiresRecords());
+    }
+
+    @Test
+    void failsToVerifyABackupThatItsRecordDoesNotDescribe() throws IOException {
+        String name = put(store(1), ROWS + "good");
+        assertThatThrownBy(() -> store(2).verify(name, Bytes.utf8("another checksum")))
+                .isInstanceOfAny(IOException.class, SnapshotException.class);
     }
 
     @Test

@@ -7,8 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.server.backup.KnownSnapshot.Kind;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.backup.store.BackupFolder;
 import dev.quorate.server.offline.BackupFetch;
+import dev.quorate.server.timeline.Ancestry;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.SeenBackups;
+import dev.quorate.server.timeline.Timeline;
+import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,10 +155,10 @@ class InitialSnapshotsTest {
     }
 
     private Path recorded(int day, long index) throws IOException {
-        return recorded(day, index, new BackupHistory(7, 0, 0, Map.of(), Map.of()));
+        return recorded(day, index, Timelines.of(7));
     }
 
-    private Path recorded(int day, long index, BackupHistory history) throws IOException {
+    private Path recorded(int day, long index, Timeline history) throws IOException {
         Path file = Files.writeString(
                 folder.resolve("backup-2026-05-0" + day + "T06-00-00Z.db"),
                 TextSnapshots.rows(Map.of(OWN, "http://old:1"), List.of(), 5, new Position(2, index), false) + index
@@ -173,15 +178,19 @@ class InitialSnapshotsTest {
     @Test
     void prefersALaterHistoryUnlessItBeganEmpty() throws IOException {
         recorded(1, 20);
-        BackupHistory empty = new BackupHistory(8, 0, 0, Map.of(), Map.of(7L, new Position(2, 20)));
+        Timeline empty = new Timeline(
+                new TimelineId(8),
+                0,
+                Ancestry.NONE.seeing(new SeenBackups(Map.of(new TimelineId(7), new Position(2, 20)), 0)));
         recorded(2, 5, empty);
         assertThat(BackupChoice.among(find(folder), SEEDS).obstacle()).contains("name the latest file");
 
-        BackupHistory forced = new BackupHistory(9, 0, 0, Map.of(), Map.of()).plus(empty.forkedAt(new Position(2, 5)));
+        Timeline forced = new Timeline(new TimelineId(9), 0, empty.forkAt(new Position(2, 5)));
         recorded(2, 6, forced);
         assertThat(BackupChoice.among(find(folder), SEEDS).snapshot()).isNull();
 
-        Path restored = recorded(2, 5, empty.plus(BackupHistory.RESTORED));
+        Path restored =
+                recorded(2, 5, new Timeline(empty.id(), 0, empty.ancestry().plus(Ancestry.RESTORED)));
         assertThat(BackupChoice.among(find(folder), SEEDS).snapshot())
                 .returns(restored.toString(), KnownSnapshot::path);
     }
@@ -211,7 +220,7 @@ class InitialSnapshotsTest {
                 .find();
         assertThat(BackupChoice.among(files, SEEDS).snapshot())
                 .returns(copy.toString(), KnownSnapshot::path)
-                .returns(7L, KnownSnapshot::historyId);
+                .returns(new TimelineId(7), KnownSnapshot::timelineId);
     }
 
     @Test

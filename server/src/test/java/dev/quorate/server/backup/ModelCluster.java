@@ -9,7 +9,10 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.server.config.BackupConfig;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.io.TimelineExchange;
+import dev.quorate.server.timeline.io.TimelineFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,15 +122,13 @@ final class ModelCluster {
         }
 
         void start() {
-            HistoryFile history = new HistoryFile(data);
-            history.start(clusterId, BackupOwner.of(token, List.of(url(site, number))), position());
+            TimelineFile history = new TimelineFile(data);
+            history.open(clusterId, token, List.of(url(site, number)), position());
+            BackupConfig config = new BackupConfig(Optional.of(volume().folder), BackupModel.INTERVAL, retention);
+            TimelineExchange exchange =
+                    new TimelineExchange(history, this, this, Runnable::run, world.random::nextLong);
             schedule = new BackupSchedule(
-                    new BackupConfig(Optional.of(volume().folder), BackupModel.INTERVAL, retention),
-                    this,
-                    volume(),
-                    new HistoryExchange(history, this, this, Runnable::run, world.random::nextLong),
-                    null,
-                    new BackupSchedule.Platform(this, Metrics.NONE, Runnable::run, 0));
+                    new BackupHost(config, this, exchange, this, Metrics.NONE, Runnable::run, 0), volume(), null);
             down = false;
         }
 
@@ -142,8 +143,8 @@ final class ModelCluster {
         }
 
         @Override
-        public boolean hasSkipped(long skipped) {
-            return false;
+        public Lineage lineage() {
+            return Lineage.of(clusterId);
         }
 
         @Override
@@ -152,7 +153,7 @@ final class ModelCluster {
         }
 
         @Override
-        public Position position() {
+        public Position catchUp() {
             return ModelCluster.this.position();
         }
 

@@ -6,6 +6,8 @@ import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.snapshot.ObjectStore;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.s3.S3Provider;
+import dev.quorate.server.backup.store.BackupBucket;
+import dev.quorate.server.backup.store.BackupStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.seed.TestSeed;
-import dev.quorate.server.archive.Segment;
-import dev.quorate.server.archive.SegmentName;
+import dev.quorate.server.backup.segment.Segment;
+import dev.quorate.server.backup.segment.SegmentName;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -55,7 +55,7 @@ class SegmentMutationTest {
             SegmentName name = SegmentName.parse(text.toString());
             if (name != null) {
                 accepted++;
-                assertThat(text).startsWith(SegmentName.before(name.history(), name.last()));
+                assertThat(text).startsWith(SegmentName.before(name.timeline(), name.last()));
             }
         }
         assertThat(accepted).isBetween(1, MUTATIONS - 1);

@@ -6,12 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
-import dev.quorate.server.archive.LogLink;
-import dev.quorate.server.archive.LogMark;
-import dev.quorate.server.archive.Segment;
-import dev.quorate.server.archive.SegmentName;
 import dev.quorate.server.backup.KnownSnapshot.Kind;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.backup.segment.LogLink;
+import dev.quorate.server.backup.segment.LogMark;
+import dev.quorate.server.backup.segment.Segment;
+import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.timeline.Ancestry;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.SeenBackups;
+import dev.quorate.server.timeline.Timeline;
+import dev.quorate.server.timeline.TimelineId;
+import dev.quorate.server.timeline.io.TimelineFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,11 +33,16 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class StoredFormatsTest {
     private static final BackupOwner OWNER = BackupOwner.of("token", List.of("http://a:2380"));
-    private static final BackupHistory HISTORY =
-            new BackupHistory(3, 4, 5, Map.of(1L, new Position(6, 7)), Map.of(2L, new Position(8, 9)));
+    private static final Timeline HISTORY = new Timeline(
+            new TimelineId(3),
+            4,
+            new Ancestry(
+                    false,
+                    Map.of(new TimelineId(1), new Position(6, 7)),
+                    new SeenBackups(Map.of(new TimelineId(2), new Position(8, 9)), 5)));
 
     static final Segment SEGMENT = new Segment(
-            3,
+            HISTORY.id(),
             new LogLink(12, 11, 16),
             List.of(new LogMark(12, 10, 15), new LogMark(15, 11, 17)),
             List.of(
@@ -73,8 +83,8 @@ class StoredFormatsTest {
                 folder.resolve(name),
                 Base64.getDecoder().decode("CAEQAxgMIAsoEDIGCAwQChgPMgYIDxALGBE6AggMOgcIDBoDcHV0OgkIDBABGgNhZGRs6X7P"));
         BackupCatalog catalog = BackupCatalog.beside(backup, new TextSnapshots());
-        SegmentName parsed = new SegmentName(name, 3, 15, 13, 12, 11, 17);
-        assertThat(catalog.log(3, 12)).containsExactly(parsed);
+        SegmentName parsed = new SegmentName(name, HISTORY.id(), 15, 13, 12, 11, 17);
+        assertThat(catalog.log(HISTORY.id(), 12)).containsExactly(parsed);
         assertThat(catalog.read(parsed)).isEqualTo(SEGMENT);
         assertThat(catalog.list().get(0).link()).isEqualTo(SEGMENT.previous());
         assertThat(SEGMENT.link(14).hash()).isEqualTo(0x373cb2c6d4fe2778L);
@@ -87,8 +97,8 @@ class StoredFormatsTest {
                 Base64.getDecoder()
                         .decode(
                                 "ChYIAxAFKAQaBggBEAYYByIGCAIQCBgJEBAaHy0xMjU0NDAyMDAwNDI0NTA4MTQ0IFsvL2E6MjM4MF1cV/sI"));
-        HistoryFile file = new HistoryFile(folder);
-        file.start(16, OWNER, Position.START);
+        TimelineFile file = new TimelineFile(folder);
+        file.open(16, "token", List.of("http://a:2380"), Position.START);
         assertThat(file.get()).isEqualTo(HISTORY);
     }
 }

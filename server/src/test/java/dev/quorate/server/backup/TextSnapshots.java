@@ -16,7 +16,7 @@ import dev.quorate.schema.AlarmRecords;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.RevisionKeys;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.timeline.Position;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

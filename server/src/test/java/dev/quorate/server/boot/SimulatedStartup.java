@@ -9,10 +9,13 @@ import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.autopilot.Autopilot;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.datadir.Volume;
+import dev.quorate.server.feature.RestoredMember;
 import dev.quorate.server.node.MemberAssembly;
 import dev.quorate.server.node.RaftBootstrap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -43,9 +46,9 @@ public final class SimulatedStartup {
     /** Starts a member whose autopilot has found its cluster. */
     public static Started run(MemberConfig config, Autopilot autopilot, Host host) {
         try {
-            StartupSequence.Started started = StartupSequence.run(config, autopilot, new Adapter(config, host));
-            return new Started(
-                    started.member(), started.node(), started.publication().get());
+            StartupSequence.Started started =
+                    StartupSequence.run(config, List.of(autopilot), new Adapter(config, host));
+            return new Started(started.member(), started.node(), started.join());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -70,22 +73,30 @@ public final class SimulatedStartup {
         }
 
         @Override
-        public MemberAssembly.Ports openAdapters(StoredMember stored) {
-            return host.openAdapters(stored.engine());
+        public StartupSequence.Opened openAdapters(StoredMember stored) {
+            return new Opened(host, host.openAdapters(stored.engine()));
         }
+    }
 
+    private record Opened(Host host, MemberAssembly.Ports ports) implements StartupSequence.Opened {
         @Override
-        public boolean isOnHeap(StoredMember stored) {
+        public boolean isOnHeap() {
             return false;
         }
 
         @Override
-        public void restored(Member member) {}
+        @SuppressWarnings("NullAway") // the autopilot does not use the timeline of a running member
+        public RestoredMember restored(Member member) {
+            return new RestoredMember(member, ports, Volume.UNLIMITED, null);
+        }
 
         @Override
-        public RaftLog openLog(StoredMember stored, Member member, RaftBootstrap start) {
+        public RaftLog openLog(Member member, RaftBootstrap start) {
             return host.openLog(member);
         }
+
+        @Override
+        public void started(Member member, RaftLog log) {}
 
         @Override
         public RaftNode startRaft(MemberAssembly assembly, StoredLog content, RaftLog log, Set<Long> asked)

@@ -3,7 +3,6 @@ package dev.quorate.server.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.server.boot.DataDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.quorate.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.server.problem.PeerProblems;
+import dev.quorate.server.problem.check.PeerProblems;
 import dev.quorate.server.runtime.CountedMetrics;
 import dev.quorate.server.runtime.SystemClock;
 import org.junit.jupiter.api.Test;

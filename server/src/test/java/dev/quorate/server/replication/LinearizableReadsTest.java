@@ -15,9 +15,10 @@ import dev.quorate.mvcc.LeaseAttachments;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.schema.Buckets;
+import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Pools;
-import dev.quorate.server.runtime.ProblemList;
+import dev.quorate.server.runtime.SystemClock;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ class LinearizableReadsTest {
                     null,
                     failures::add,
                     MemoryBudget.ofJvm(),
-                    ProblemList.unused()));
+                    new ProblemList(new SystemClock(), Metrics.NONE)));
 
     private CompletableFuture<Boolean> read() {
         return reads.read(true, () -> events.add("read"), () -> true);

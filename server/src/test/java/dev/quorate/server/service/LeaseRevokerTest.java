@@ -8,16 +8,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.lease.LeaseSettings;
 import dev.quorate.lease.Lessor;
 import dev.quorate.lease.Renewal;
 import dev.quorate.schema.Command;
 import dev.quorate.server.app.TestMember;
+import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.CountedMetrics;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Pools;
-import dev.quorate.server.runtime.ProblemList;
+import dev.quorate.server.runtime.SystemClock;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -70,7 +72,7 @@ class LeaseRevokerTest {
                     null,
                     member.fault::complete,
                     MemoryBudget.ofJvm(),
-                    ProblemList.unused()));
+                    new ProblemList(new SystemClock(), Metrics.NONE)));
 
     @BeforeEach
     void grantLeasesThatHaveExpired() {

@@ -6,7 +6,7 @@ import dev.quorate.raft.simulation.SimulatedDisk;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.datadir.RecoverRequests.Request;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.timeline.Position;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

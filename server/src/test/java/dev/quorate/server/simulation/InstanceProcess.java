@@ -26,34 +26,36 @@ import dev.quorate.raft.spi.StateMachine;
 import dev.quorate.raft.spi.StateSnapshot;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.Member;
-import dev.quorate.server.autopilot.Actions;
 import dev.quorate.server.autopilot.Autopilot;
 import dev.quorate.server.autopilot.InstanceStore;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.backup.BackupOwner;
-import dev.quorate.server.backup.HistoryFile;
 import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.boot.SimulatedStartup;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
+import dev.quorate.server.feature.Actions;
 import dev.quorate.server.node.MemberAssembly;
-import dev.quorate.server.node.Position;
 import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Pools;
-import dev.quorate.server.runtime.ProblemList;
+import dev.quorate.server.runtime.SystemClock;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import dev.quorate.server.simulation.InstanceDirectory.Aside;
 import dev.quorate.server.simulation.InstanceDirectory.Data;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.io.TimelineFile;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -116,7 +118,7 @@ final class InstanceProcess extends SimulatedProcess {
                 FORMAT,
                 () -> pod.backups.isEmpty() ? Optional.empty() : Optional.of("has a backup"),
                 pod.restores ? new InitialSnapshots(pod.backupFolder, null, FORMAT, BackupOwner.ofSeeds(config)) : null,
-                false);
+                Duration.ZERO);
         Autopilot.Ports ports = new Autopilot.Ports(
                 new Store(),
                 new Network(),
@@ -181,7 +183,7 @@ final class InstanceProcess extends SimulatedProcess {
         after(started.published(), () -> {
             ready = true;
             rules.isReady(this);
-            autopilot.announceReady();
+            autopilot.ready();
         });
     }
 
@@ -189,7 +191,16 @@ final class InstanceProcess extends SimulatedProcess {
         Pools pools = new Pools(timer, timer, timer, timer, timer);
         MemoryBudget memory = new MemoryBudget(1L << 30);
         return new Environment(
-                pod.clock, Metrics.NONE, timer, pools, FORMAT, null, null, this::fail, memory, ProblemList.unused());
+                pod.clock,
+                Metrics.NONE,
+                timer,
+                pools,
+                FORMAT,
+                null,
+                null,
+                this::fail,
+                memory,
+                new ProblemList(new SystemClock(), Metrics.NONE));
     }
 
     private void fail(Throwable cause) {
@@ -514,8 +525,8 @@ final class InstanceProcess extends SimulatedProcess {
 
         /** The backups of this simulation have no records; {@code BackupModel} covers those. */
         @Override
-        public HistoryFile backupHistory() {
-            return new HistoryFile(null);
+        public TimelineFile timeline() {
+            return new TimelineFile(null);
         }
 
         @Override

@@ -128,14 +128,14 @@ final class RecoveryRules {
         for (Write write : recovered.parent == null ? List.<Write>of() : recovered.parent.confirmed) {
             Entry entry = recovered.applied.get(write.entry().index());
             boolean kept = entry != null && entry.data().equals(write.entry().data());
-            rules.require(kept || record.history().hasSkipped(write.revision()), LAST_COPY, "in a backup", write);
+            rules.require(kept || record.lineage().hasSkipped(write.revision()), LAST_COPY, "in a backup", write);
         }
     }
 
     // ---------------------------------------------------------------- rule 9
 
     /**
-     * Called when a forced recovery replaces the log. Rule 2 then holds for each history by itself: the new one owes
+     * Called when a forced recovery replaces the log. Rule 2 then holds for each lineage by itself: the new one owes
      * its clients exactly those writes of the old one that the survivor had.
      */
     void forces(InstanceProcess process, Data old, Data next, long appliedIndex) {
@@ -165,7 +165,7 @@ final class RecoveryRules {
                 && !process.directory.isCorrupt(process.directory.data)
                 && next.self().peerUrls().equals(before.self().peerUrls())
                 && rules.cluster(before.clusterId()).members().containsKey(before.id())) {
-            requireRecently(noLeaderMillis, process, "an instance leaves no working quorum for another history");
+            requireRecently(noLeaderMillis, process, "an instance leaves no working quorum for another lineage");
         }
     }
 
@@ -183,13 +183,13 @@ final class RecoveryRules {
         }
     }
 
-    /** Called when an instance with data enters the history of a forced recovery. */
+    /** Called when an instance with data enters the lineage of a forced recovery. */
     void changesHistory(InstanceProcess process, Data old, ClusterHistory next) {
         for (Write write : acknowledgedIn(old)) {
             Entry entry = next.applied.get(write.entry().index());
             rules.require(
                     entry != null && entry.data().equals(write.entry().data()),
-                    "an instance with a write after the fork does not join the new history",
+                    "an instance with a write after the fork does not join the new lineage",
                     process,
                     write);
         }
@@ -198,7 +198,7 @@ final class RecoveryRules {
 
     // ---------------------------------------------------------------- progress
 
-    /** Notes the acknowledged writes of a history that any intact copy has. The remedies must keep all of them. */
+    /** Notes the acknowledged writes of a lineage that any intact copy has. The remedies must keep all of them. */
     void owe(ClusterHistory cluster) {
         List<Data> intact = world.pods.stream()
                 .flatMap(pod -> pod.directory
@@ -210,7 +210,7 @@ final class RecoveryRules {
                 .forEach(write -> owed.add(write.key()));
     }
 
-    /** An instance that has left for another history keeps its copies of this one only for a person to read. */
+    /** An instance that has left for another lineage keeps its copies of this one only for a person to read. */
     private static boolean isPartOf(ClusterHistory cluster, Pod pod, Data data) {
         return pod.directory.clusterId() == cluster.id
                 && cluster.continues(data.clusterId())

@@ -16,14 +16,17 @@ import dev.quorate.raft.simulation.SimulatedWorker;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.PeerTransport;
+import dev.quorate.raft.spi.PeerTransport.Receiver;
+import dev.quorate.raft.spi.PeerTransport.SnapshotState;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.raft.spi.StateSnapshot;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.node.MemberAssembly;
+import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Pools;
-import dev.quorate.server.runtime.ProblemList;
+import dev.quorate.server.runtime.SystemClock;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -96,7 +99,7 @@ final class ServerProcess extends SimulatedProcess {
                                 null,
                                 this::failed,
                                 new MemoryBudget(1L << 30),
-                                ProblemList.unused()),
+                                new ProblemList(new SystemClock(), Metrics.NONE)),
                         store,
                         received,
                         new Peers(transport, calls),

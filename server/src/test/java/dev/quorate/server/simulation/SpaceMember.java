@@ -11,6 +11,8 @@ import dev.quorate.membership.Membership;
 import dev.quorate.membership.MembershipChange;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.Consensus;
+import dev.quorate.raft.spi.Consensus.DropListener;
+import dev.quorate.raft.spi.Consensus.ReadIndexListener;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.MemberProgress;
@@ -20,16 +22,17 @@ import dev.quorate.raft.spi.PeerTransport;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.Member;
-import dev.quorate.server.autopilot.Actions;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.text.TextSettings;
+import dev.quorate.server.datadir.Volume;
+import dev.quorate.server.feature.Actions;
+import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.replication.RequestIds;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.Pools;
-import dev.quorate.server.runtime.ProblemList;
+import dev.quorate.server.runtime.SystemClock;
 import dev.quorate.server.space.SpaceReclaimer;
-import dev.quorate.server.space.Volume;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -188,7 +191,7 @@ final class SpaceMember {
                     null,
                     this::fail,
                     new MemoryBudget(1L << 30),
-                    ProblemList.unused());
+                    new ProblemList(new SystemClock(), Metrics.NONE));
             PeerTransport transport = proxy(
                     PeerTransport.class,
                     (self, method, arguments) -> method.getName().equals("connectedNanos")

@@ -12,6 +12,7 @@ import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
+import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.runtime.CountedMetrics;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.TransferProgress;

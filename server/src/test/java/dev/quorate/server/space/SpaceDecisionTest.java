@@ -4,6 +4,7 @@ package dev.quorate.server.space;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.seed.TestSeed;
+import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.space.SpaceDecision.Step;
 import dev.quorate.server.space.SpaceUsage.Work;
 import java.util.ArrayList;

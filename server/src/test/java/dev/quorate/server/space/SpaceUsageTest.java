@@ -8,6 +8,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.mutation.Mutations;
+import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.space.SpaceUsage.Work;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

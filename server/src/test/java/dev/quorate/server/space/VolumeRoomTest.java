@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.storage.memory.MapStorageEngine;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.schema.Buckets;
+import dev.quorate.server.datadir.Volume;
 import org.junit.jupiter.api.Test;
 
 class VolumeRoomTest {

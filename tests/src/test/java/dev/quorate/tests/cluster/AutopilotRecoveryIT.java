@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.model.Member;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.server.autopilot.state.History;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.SnapshotRestore;
+import dev.quorate.server.timeline.Lineage;
 import dev.quorate.tests.datadir.FileTree;
 import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.ServerCommand;
@@ -283,7 +283,7 @@ class AutopilotRecoveryIT extends AutopilotInstances {
         Member self = new Member(id, "b", List.of(url("b")), List.of(), true);
         Files.write(
                 Files.createDirectories(work.resolve("b/member")).resolve("autopilot"),
-                Instance.withNewId(self, History.of(0), Repair.NONE).encode().toArray());
+                Instance.withNewId(self, Lineage.of(0), Repair.NONE).encode().toArray());
 
         Map<String, EmbeddedMember> members = startAll(seeds, "initial-snapshot=" + work.resolve("backup.db"));
 

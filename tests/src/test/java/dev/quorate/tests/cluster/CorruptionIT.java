@@ -9,7 +9,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.schema.Buckets;
-import dev.quorate.server.boot.StorageEngines;
+import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.Extent;
 import dev.quorate.tests.harness.Member;

@@ -18,7 +18,7 @@ import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.schema.Buckets;
-import dev.quorate.server.boot.StorageEngines;
+import dev.quorate.server.datadir.StorageEngines;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

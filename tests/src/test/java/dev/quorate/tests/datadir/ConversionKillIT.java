@@ -9,7 +9,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.server.boot.DataDir;
+import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.server.boot.BootException;
-import dev.quorate.server.boot.DataDir;
+import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.offline.SnapshotRestore;
 import dev.quorate.server.offline.StoppedMember;
 import dev.quorate.server.offline.StoreConversion;

@@ -17,7 +17,7 @@ import dev.quorate.raft.spi.HardState;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.autopilot.state.Instance;
-import dev.quorate.server.boot.DataDir;
+import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.node.RaftBootstrap;
 import dev.quorate.server.node.SurvivorLog;
 import java.io.IOException;

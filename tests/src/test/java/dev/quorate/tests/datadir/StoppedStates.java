@@ -22,16 +22,16 @@ import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.schema.Buckets;
-import dev.quorate.server.backup.BackupHistory;
-import dev.quorate.server.backup.HistoryFile;
 import dev.quorate.server.boot.RunningMember;
-import dev.quorate.server.boot.StorageEngines;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.ConvertedStore;
 import dev.quorate.server.datadir.KeyIndexFile;
+import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.datadir.StoreFolders;
+import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.runtime.StartWaits;
-import dev.quorate.server.space.Volume;
+import dev.quorate.server.timeline.Ancestry;
+import dev.quorate.server.timeline.io.TimelineFile;
 import dev.quorate.tests.snapshot.PendingSnapshots;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -152,7 +152,7 @@ final class StoppedStates {
             SavedIndex index = new SavedIndex(store, LeaseAttachments.NONE, new KeyIndexFile(member));
             Objects.requireNonNull(index.copy()).save();
         }
-        new HistoryFile(member).set(BackupHistory.RESTORED);
+        new TimelineFile(member).set(Ancestry.RESTORED);
     }
 
     private String run(MemberConfig settings, long lease) {

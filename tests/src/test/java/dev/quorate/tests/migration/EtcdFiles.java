@@ -32,7 +32,7 @@ import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.RevisionKeys;
 import dev.quorate.schema.RoleRecord;
 import dev.quorate.schema.UserRecord;
-import dev.quorate.server.boot.StorageEngines;
+import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.tests.migration.V2History.Node;
 import dev.quorate.tests.migration.V2History.State;
 import dev.quorate.tests.migration.V2History.Step;

@@ -12,7 +12,7 @@ import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.mvcc.LeaseAttachments;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.schema.Buckets;
-import dev.quorate.server.boot.StorageEngines;
+import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.harness.Ports;
 import java.io.IOException;

@@ -13,6 +13,9 @@ import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.Consensus;
+import dev.quorate.raft.spi.Consensus.DropListener;
+import dev.quorate.raft.spi.Consensus.DropReason;
+import dev.quorate.raft.spi.Consensus.ReadIndexListener;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.MemberProgress;
@@ -21,13 +24,14 @@ import dev.quorate.raft.spi.StateMachine;
 import dev.quorate.raft.spi.StateSnapshot;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.Member;
-import dev.quorate.server.boot.StorageEngines;
 import dev.quorate.server.config.CompactionConfig;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.datadir.StorageEngines;
+import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.replication.RequestIds;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
-import dev.quorate.server.runtime.ProblemList;
+import dev.quorate.server.runtime.SystemClock;
 import dev.quorate.server.runtime.Threads;
 import dev.quorate.server.transfer.OutgoingSnapshot;
 import dev.quorate.server.transfer.ReceivedSnapshots;
@@ -84,7 +88,7 @@ final class TestMember implements AutoCloseable {
                         null,
                         cause -> fault = cause,
                         MemoryBudget.ofJvm(),
-                        ProblemList.unused()));
+                        new ProblemList(new SystemClock(), Metrics.NONE)));
         machine = member.stateMachine();
         consensus.committed = machine.appliedIndex();
         dispatcher = new Thread(member.watchDispatcher(), "watch-" + id);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.autopilot.decision;
 
-import dev.quorate.server.autopilot.state.History;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.autopilot.state.Repair;
@@ -9,6 +8,7 @@ import dev.quorate.server.autopilot.state.Repair.Step;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.timeline.Lineage;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -76,7 +76,7 @@ public enum IdentityDecision {
     public static IdentityDecision afterAsking(Instance old, Survey survey) {
         boolean recovered = survey.instances()
                 .anyMatch(seed -> seed.clusterId() != old.clusterId()
-                        && seed.history().forkFrom(old.history()).isPresent());
+                        && seed.lineage().forkFrom(old.lineage()).isPresent());
         return recovered || survey.reportsRemoval() ? GIVE_UP : STOP;
     }
 
@@ -93,7 +93,7 @@ public enum IdentityDecision {
      * @param callers the latest request of each instance that has called recently
      */
     public static boolean takesIdBack(Instance own, InitialCluster seeds, Survey survey, List<Report> callers) {
-        Instance former = own.repair().former();
+        Instance former = own.former();
         return former != null
                 && own.isSeedOf(seeds)
                 && areSame(former.self().peerUrls(), own.self().peerUrls())
@@ -103,8 +103,8 @@ public enum IdentityDecision {
                         .noneMatch(other -> other.status().hasLeader()
                                 || other.status().forcing()
                                 || other.instance()
-                                        .history()
-                                        .forkFrom(own.history())
+                                        .lineage()
+                                        .forkFrom(own.lineage())
                                         .isPresent());
     }
 
@@ -116,23 +116,23 @@ public enum IdentityDecision {
     }
 
     /**
-     * Returns the history of an instance that has no record. If it was interrupted after it had set its data aside, it
-     * takes the history of that data. It must not report that it is empty, since that could allow a bootstrap.
+     * Returns the lineage of an instance that has no record. If it was interrupted after it had set its data aside, it
+     * takes the lineage of that data. It must not report that it is empty, since that could allow a bootstrap.
      */
-    public static History withoutRecord(Collection<Instance> copies) {
+    public static Lineage withoutRecord(Collection<Instance> copies) {
         // A rejoining instance gives up its id before it sets its data aside, so such a copy is not in the stage
         // MEMBER. A copy in that stage was only moved away to make room for an export, and is used only if there is no
         // other.
         boolean onlyMembers = copies.stream().allMatch(copy -> copy.stage() == Stage.MEMBER);
         return copies.stream()
                 .filter(copy -> onlyMembers || copy.stage() != Stage.MEMBER)
-                .map(Instance::history)
-                .filter(history -> history.clusterId() != 0)
-                .max(Comparator.comparingInt(history -> history.forks().size()))
-                .orElse(History.of(0));
+                .map(Instance::lineage)
+                .filter(lineage -> lineage.clusterId() != 0)
+                .max(Comparator.comparingInt(lineage -> lineage.forks().size()))
+                .orElse(Lineage.of(0));
     }
 
-    /** Returns the export among the copies of an instance that has no history. A bootstrap must include its data. */
+    /** Returns the export among the copies of an instance that has no lineage. A bootstrap must include its data. */
     public static Repair exportAmong(Collection<Instance> copies) {
         return copies.stream()
                 .map(Instance::repair)

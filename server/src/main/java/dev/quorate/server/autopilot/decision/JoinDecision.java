@@ -168,7 +168,7 @@ public record JoinDecision(Instance own, InitialCluster seeds, Survey survey) {
         }
         boolean hasAllWrites = survey.instances()
                 .filter(one -> one.clusterId() == seed.clusterId())
-                .allMatch(one -> one.history().contains(own.history()));
+                .allMatch(one -> one.lineage().contains(own.lineage()));
         boolean leavesLeader = own.clusterId() != seed.clusterId()
                 && survey.withLeader().anyMatch(one -> one.clusterId() == own.clusterId());
         return hasAllWrites && !leavesLeader;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.autopilot.decision;
 
-import dev.quorate.server.autopilot.state.History;
 import dev.quorate.server.autopilot.state.Instance;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Position;
 import java.util.function.LongPredicate;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -39,14 +39,14 @@ public enum OldDataDecision {
      * Decides for one copy.
      *
      * @param copy the record that lies with the copy; null if it is not readable
-     * @param current the history of the member that has replaced the copy
+     * @param current the lineage of the member that has replaced the copy
      * @param isRemoved tells whether the cluster of that member has removed an id; null until it has caught up
      */
-    public static OldDataDecision of(@Nullable Instance copy, History current, @Nullable LongPredicate isRemoved) {
+    public static OldDataDecision of(@Nullable Instance copy, Lineage current, @Nullable LongPredicate isRemoved) {
         if (copy == null) {
             return KEEP_WITH_WRITES;
         }
-        History old = copy.history();
+        Lineage old = copy.lineage();
         boolean hasAllWrites = old.clusterId() != 0
                 && current.contains(old)
                 // Release 0.0.5 has recorded a corrupt log as empty, which proves nothing about a recovery in between.

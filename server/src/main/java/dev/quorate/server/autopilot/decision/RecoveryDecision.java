@@ -8,8 +8,8 @@ import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.config.InitialCluster;
-import dev.quorate.server.node.Position;
 import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.timeline.Position;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -232,7 +232,7 @@ public record RecoveryDecision(
         if (trigger != Trigger.FLAG && !report.status().recovers()) {
             return Optional.of(Reason.OTHER_RUNS_OLDER_RELEASE);
         } else if (other.clusterId() != own.clusterId()) {
-            return other.history().forkFrom(own.history()).map(fork -> Reason.OTHER_HAS_LATER_RECOVERY);
+            return other.lineage().forkFrom(own.lineage()).map(fork -> Reason.OTHER_HAS_LATER_RECOVERY);
         } else if (theirs == null || theirs.compareTo(end) < 0) {
             return Optional.empty();
         } else if (theirs.compareTo(end) > 0) {

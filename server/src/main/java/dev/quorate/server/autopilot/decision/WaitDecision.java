@@ -6,7 +6,7 @@ import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.config.InitialCluster;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.timeline.Position;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -7,11 +7,12 @@ import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.Member;
 import dev.quorate.schema.MemberRecords;
-import dev.quorate.server.autopilot.state.History.Fork;
 import dev.quorate.server.autopilot.state.Repair.Step;
 import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.config.InitialCluster;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Lineage.Fork;
+import dev.quorate.server.timeline.Position;
 import java.util.ArrayList;
 import java.util.List;
 import org.apiguardian.api.API;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The constructor refuses all other combinations, so such a record can be neither written nor read.
  *
  * @param self the id, name and peer URLs of this instance
- * @param history where the data comes from. The end of the log is stored only with data that is set aside
+ * @param lineage where the data comes from. The end of the log is stored only with data that is set aside
  * @param members the founders, or the members at the time of the join. A running member reports the current ones
  * @param founder whether the log begins with the entries that add {@code members}
  * @param agreedSeeds the last list of seeds that all seeds have reported; empty if there is none
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 public record Instance(
         Member self,
         Stage stage,
-        History history,
+        Lineage lineage,
         List<Member> members,
         boolean founder,
         String agreedSeeds,
@@ -64,12 +65,15 @@ public record Instance(
         boolean applies = stage == Stage.EMPTY || stage == Stage.REJOINING;
         boolean listed = members.stream().anyMatch(member -> member.id() == self.id());
         require(self.id() != 0, "it has no member id");
-        require((stage == Stage.EMPTY) == (history.clusterId() == 0), "its cluster id contradicts its stage");
+        require((stage == Stage.EMPTY) == (lineage.clusterId() == 0), "its cluster id contradicts its stage");
         require(!applies || members.isEmpty(), "it lists members before it has joined them");
         require(listed || (stage != Stage.FOUNDING && !founder), "it is a founder, but not among the founders");
-        require(history.formerId() == 0 || stage == Stage.REJOINING, "it has a former id, but does not rejoin");
+        require(lineage.formerId() == 0 || stage == Stage.REJOINING, "it has a former id, but does not rejoin");
         require(allows(stage, repair.step()), "its repair contradicts its stage");
-        require(repair.step() != Step.BUMP || !history.forks().isEmpty(), "it is being recovered, but has no fork");
+        require(
+                repair.former().isEmpty() || decode(repair.former(), true).stage == Stage.MEMBER,
+                "its former record is not that of a member");
+        require(repair.step() != Step.BUMP || !lineage.forks().isEmpty(), "it is being recovered, but has no fork");
     }
 
     private static boolean allows(Stage stage, Step step) {
@@ -89,9 +93,9 @@ public record Instance(
     }
 
     /** Returns the record of an instance that has just drawn a new member id. */
-    public static Instance withNewId(Member self, History history, Repair repair) {
-        Stage stage = history.clusterId() == 0 ? Stage.EMPTY : Stage.REJOINING;
-        return new Instance(self, stage, history.endingAt(null), List.of(), false, "", false, repair);
+    public static Instance withNewId(Member self, Lineage lineage, Repair repair) {
+        Stage stage = lineage.clusterId() == 0 ? Stage.EMPTY : Stage.REJOINING;
+        return new Instance(self, stage, lineage.endingAt(null), List.of(), false, "", false, repair);
     }
 
     public String name() {
@@ -103,7 +107,7 @@ public record Instance(
     }
 
     public long clusterId() {
-        return history.clusterId();
+        return lineage.clusterId();
     }
 
     /** Returns whether the instance has, or has had, the log of a cluster. */
@@ -114,6 +118,11 @@ public record Instance(
     /** Returns whether the data of the instance has failed a checksum. */
     public boolean isMarkedCorrupt() {
         return repair.step() == Step.CORRUPT;
+    }
+
+    /** Returns the record from before the data was marked as corrupt; null if the instance cannot return to one. */
+    public @Nullable Instance former() {
+        return repair.former().isEmpty() ? null : decode(repair.former());
     }
 
     public boolean isSeedOf(InitialCluster seeds) {
@@ -129,28 +138,28 @@ public record Instance(
         return members.stream().anyMatch(member -> member.id() == id);
     }
 
-    public Instance in(Stage next, History data, List<Member> known, boolean founds, Repair due) {
+    public Instance in(Stage next, Lineage data, List<Member> known, boolean founds, Repair due) {
         return new Instance(self, next, data, known, founds, agreedSeeds, forceSeen, due);
     }
 
     public Instance with(Repair next) {
-        return in(stage, history, members, founder, next);
+        return in(stage, lineage, members, founder, next);
     }
 
-    public Instance with(History data) {
+    public Instance with(Lineage data) {
         return in(stage, data, members, founder, repair);
     }
 
     public Instance withSelf(Member next) {
-        return new Instance(next, stage, history, members, founder, agreedSeeds, forceSeen, repair);
+        return new Instance(next, stage, lineage, members, founder, agreedSeeds, forceSeen, repair);
     }
 
     public Instance withAgreedSeeds(String next) {
-        return new Instance(self, stage, history, members, founder, next, forceSeen, repair);
+        return new Instance(self, stage, lineage, members, founder, next, forceSeen, repair);
     }
 
     public Instance withForceSeen(boolean next) {
-        return new Instance(self, stage, history, members, founder, agreedSeeds, next, repair);
+        return new Instance(self, stage, lineage, members, founder, agreedSeeds, next, repair);
     }
 
     public Bytes encode() {
@@ -162,17 +171,15 @@ public record Instance(
                 .bool(5, founder)
                 .string(6, agreedSeeds)
                 .bool(7, forceSeen)
-                .varint(10, history.formerId())
+                .varint(10, lineage.formerId())
                 .varint(11, repair.step().ordinal())
                 .bytes(
                         12,
                         repair.snapshot() == null ? Bytes.EMPTY : repair.file().encode());
-        history.forks().forEach(fork -> out.bytesAlways(8, fork.encode()));
-        if (repair.former() != null) {
-            out.bytes(13, repair.former().encode());
-        }
-        if (history.end() != null) {
-            out.bytesAlways(9, new Fork(0, 0, history.end()).encode());
+        lineage.forks().forEach(fork -> out.bytesAlways(8, fork.encode()));
+        out.bytes(13, repair.former());
+        if (lineage.end() != null) {
+            out.bytesAlways(9, new Fork(0, 0, lineage.end()).encode());
         }
         return out.toBytes();
     }
@@ -204,7 +211,7 @@ public record Instance(
         long formerId = 0;
         Repair.Step step = Repair.Step.NONE;
         @Nullable KnownSnapshot snapshot = null;
-        @Nullable Bytes former = null;
+        Bytes former = Bytes.EMPTY;
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
                 case 1 -> self = MemberRecords.decode(in.bytes());
@@ -225,12 +232,12 @@ public record Instance(
         }
         if (self == null) {
             throw new MalformedProtoException("the record of the instance is incomplete");
-        } else if (nested && former != null) {
+        } else if (nested && !former.isEmpty()) {
             throw new MalformedProtoException("the former record has a former record");
         }
-        Repair repair = new Repair(step, snapshot, former == null ? null : decode(former, true));
-        History history = new History(clusterId, List.copyOf(forks), end, formerId);
-        return new Instance(self, stage, history, members, founder, agreedSeeds, forceSeen, repair);
+        Repair repair = new Repair(step, snapshot, former);
+        Lineage lineage = new Lineage(clusterId, List.copyOf(forks), end, formerId);
+        return new Instance(self, stage, lineage, members, founder, agreedSeeds, forceSeen, repair);
     }
 
     private static <T> T constant(T[] values, long number) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.autopilot.state;
 
-import dev.quorate.server.autopilot.state.Instance.Stage;
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.server.backup.KnownSnapshot;
 import java.util.Objects;
 import org.apiguardian.api.API;
@@ -11,26 +11,23 @@ import org.jspecify.annotations.Nullable;
  * The part of a record that says what is wrong with the data, or which step of a recovery is due. Immutable.
  *
  * @param snapshot null unless the step is {@code EXPORTED} or {@code RESTORE}
- * @param former the record before the data was marked as corrupt, to which the instance may return; otherwise null. It
- *     is also null if the instance was no member then, or if an earlier release has made the mark
+ * @param former the encoded record from before the data was marked as corrupt, to which the instance may return;
+ *     otherwise empty. It is also empty if the instance was no member then, or if an earlier release has made the mark
  */
 @API(status = API.Status.INTERNAL)
-public record Repair(
-        Step step,
-        @Nullable KnownSnapshot snapshot,
-        @Nullable Instance former) {
+public record Repair(Step step, @Nullable KnownSnapshot snapshot, Bytes former) {
     public static final Repair NONE = of(Step.NONE);
 
     public Repair {
         if ((snapshot != null) != (step == Step.EXPORTED || step == Step.RESTORE)) {
             throw new IllegalArgumentException("the repair " + step + " does not match its snapshot");
-        } else if (former != null && (step != Step.CORRUPT || former.stage() != Stage.MEMBER)) {
+        } else if (!former.isEmpty() && step != Step.CORRUPT) {
             throw new IllegalArgumentException("the repair " + step + " does not match its former record");
         }
     }
 
     public Repair(Step step, @Nullable KnownSnapshot snapshot) {
-        this(step, snapshot, null);
+        this(step, snapshot, Bytes.EMPTY);
     }
 
     /** The ordinals are stored, so the order must not change. */

@@ -4,10 +4,11 @@ package dev.quorate.server.autopilot.state;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
-import dev.quorate.server.autopilot.state.History.Fork;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.backup.KnownSnapshot;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Lineage.Fork;
+import dev.quorate.server.timeline.Position;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -79,13 +80,13 @@ public record Report(Instance instance, Status status, String seeds, String toke
     public @Nullable Position latestEnd() {
         return status.copyEnd != null || instance.isMarkedCorrupt()
                 ? status.copyEnd
-                : instance.history().end();
+                : instance.lineage().end();
     }
 
-    /** Returns whether two instances have different histories, and neither may join the other. */
+    /** Returns whether two instances have different lineages, and neither may join the other. */
     public boolean isSplitFrom(Report other) {
-        History own = instance.history();
-        History theirs = other.instance.history();
+        Lineage own = instance.lineage();
+        Lineage theirs = other.instance.lineage();
         if (theirs.forkFrom(own).isPresent()) {
             return isBarredFrom(theirs);
         } else if (own.forkFrom(theirs).isPresent()) {
@@ -95,11 +96,11 @@ public record Report(Instance instance, Status status, String seeds, String toke
     }
 
     /**
-     * Returns whether the sender cannot join a cluster that was recovered from its history, because the sender has a
+     * Returns whether the sender cannot join a cluster that was recovered from its lineage, because the sender has a
      * leader, or has writes that the recovery lacks.
      */
-    private boolean isBarredFrom(History newer) {
-        History own = instance.history();
+    private boolean isBarredFrom(Lineage newer) {
+        Lineage own = instance.lineage();
         // A member with the same cluster id is part of that recovery. It lacks the fork if it was added by hand.
         boolean outside = own.clusterId() != newer.clusterId() || instance.stage() == Stage.REJOINING;
         return outside && (status.hasLeader || (own.end() != null && !newer.contains(own)));

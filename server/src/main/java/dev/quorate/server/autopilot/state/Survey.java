@@ -2,6 +2,7 @@
 package dev.quorate.server.autopilot.state;
 
 import dev.quorate.server.autopilot.state.Instance.Stage;
+import dev.quorate.server.timeline.Lineage;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,9 +58,9 @@ public record Survey(
         return answers.values().stream().anyMatch(Report::removed);
     }
 
-    /** Returns whether any seed belongs to a cluster that a forced recovery has branched off the given history. */
-    public boolean reportsForkOf(History own) {
-        return instances().anyMatch(seed -> seed.history().forkFrom(own).isPresent());
+    /** Returns whether any seed belongs to a cluster that a forced recovery has branched off the given lineage. */
+    public boolean reportsForkOf(Lineage own) {
+        return instances().anyMatch(seed -> seed.lineage().forkFrom(own).isPresent());
     }
 
     /** Returns the seeds that have a leader. */
@@ -78,7 +79,7 @@ public record Survey(
                 .filter(instance -> instance.clusterId() != 0)
                 .toList();
         boolean related = holders.stream()
-                .allMatch(one -> one.history().isRelatedTo(holders.get(0).history()));
+                .allMatch(one -> one.lineage().isRelatedTo(holders.get(0).lineage()));
         return related ? List.of() : holders;
     }
 }

@@ -9,14 +9,18 @@ import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.mutation.Mutations;
-import dev.quorate.server.autopilot.state.History.Fork;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.backup.BackupContent;
-import dev.quorate.server.backup.BackupHistory;
 import dev.quorate.server.backup.BackupOrigin;
 import dev.quorate.server.backup.BackupOwner;
 import dev.quorate.server.backup.KnownSnapshot;
-import dev.quorate.server.node.Position;
+import dev.quorate.server.timeline.Ancestry;
+import dev.quorate.server.timeline.Lineage;
+import dev.quorate.server.timeline.Lineage.Fork;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.SeenBackups;
+import dev.quorate.server.timeline.Timeline;
+import dev.quorate.server.timeline.TimelineId;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,19 +33,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ReportTest {
     private static final Member SELF = new Member(1, "a", List.of("http://a:2380"), List.of(), true);
     private static final Member OTHER = new Member(-2, "b", List.of("https://b:1"), List.of("https://b:2"), false);
-    private static final History FORKED =
-            new History(7, List.of(new Fork(6, 10, new Position(2, 12))), new Position(3, 20), 5);
+    private static final Lineage FORKED =
+            new Lineage(7, List.of(new Fork(6, 10, new Position(2, 12))), new Position(3, 20), 5);
     private static final KnownSnapshot SNAPSHOT = new KnownSnapshot(
             "/a.db",
             KnownSnapshot.Kind.NAMED,
             new BackupContent(7, new Position(2, 9), false, Set.of(1L, -1L), Set.of(1L), Bytes.utf8("hash")),
             new BackupOrigin(
-                    new BackupHistory(3, 0, 4, Map.of(1L, new Position(1, 5)), Map.of(2L, new Position(1, 6))),
+                    new Timeline(
+                            new TimelineId(3),
+                            0,
+                            new Ancestry(
+                                    false,
+                                    Map.of(new TimelineId(1), new Position(1, 5)),
+                                    new SeenBackups(Map.of(new TimelineId(2), new Position(1, 6)), 4))),
                     BackupOwner.of("token", List.of("http://a:2380")),
                     8,
                     true));
     private static final Instance EMPTY =
-            new Instance(SELF, Stage.EMPTY, History.of(0), List.of(), false, "", false, Repair.NONE);
+            new Instance(SELF, Stage.EMPTY, Lineage.of(0), List.of(), false, "", false, Repair.NONE);
     private static final Instance FULL = new Instance(
             SELF,
             Stage.MEMBER,
@@ -58,7 +68,7 @@ final class ReportTest {
             Instance instance = Instance.decode(Bytes.wrap(Mutations.bytes(input)));
             assertThat(Instance.decode(instance.encode())).isEqualTo(instance);
         });
-        Instance marked = Instance.withNewId(SELF, FORKED, new Repair(Repair.Step.CORRUPT, null, FULL));
+        Instance marked = Instance.withNewId(SELF, FORKED, new Repair(Repair.Step.CORRUPT, null, FULL.encode()));
         mutations.checkMutationsOf(
                 Mutations.input(EMPTY.encode()), Mutations.input(FULL.encode()), Mutations.input(marked.encode()));
         assertThat(mutations.checkLargest(100_000, Mutations.input(EMPTY.encode()), "\102\0", "")) // forks
@@ -80,7 +90,7 @@ final class ReportTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void keepsTheLeaderOfALearnerUnlessThatHasSteppedDown(boolean leads) {
-        Instance voter = new Instance(OTHER, Stage.MEMBER, History.of(7), List.of(), false, "", false, Repair.NONE);
+        Instance voter = new Instance(OTHER, Stage.MEMBER, Lineage.of(7), List.of(), false, "", false, Repair.NONE);
         Report leader = new Report(voter, new Report.Status(leads, false, false));
         Report learner = Report.decode(
                 new Report(FULL, new Report.Status(true, false, false, true, OTHER.id(), new Position(2, 5))).encode());
@@ -91,12 +101,12 @@ final class ReportTest {
 
     @Test
     void dropsTheLeaderOfACallerOnlyAfterACurrentReportOfThatLeader() {
-        Instance voter = new Instance(OTHER, Stage.MEMBER, History.of(7), List.of(), false, "", false, Repair.NONE);
+        Instance voter = new Instance(OTHER, Stage.MEMBER, Lineage.of(7), List.of(), false, "", false, Repair.NONE);
         Report.Status leaderless = new Report.Status(false, false, false);
         Report formerLeader = new Report(voter, leaderless);
         Report learner = new Report(FULL, new Report.Status(true, false, false, true, OTHER.id(), null));
         Report third = new Report(
-                Instance.withNewId(new Member(3, "c", List.of(), List.of(), true), History.of(0), Repair.NONE),
+                Instance.withNewId(new Member(3, "c", List.of(), List.of(), true), Lineage.of(0), Repair.NONE),
                 leaderless);
         Survey silent = new Survey(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
         Survey answered = new Survey(new TreeMap<>(Map.of("b", formerLeader)), new TreeMap<>(), new TreeMap<>());
@@ -126,14 +136,14 @@ final class ReportTest {
     @Test
     void refusesARecordThatContradictsItself() {
         List<Runnable> invalid = List.of(
-                () -> EMPTY.with(History.of(7)),
+                () -> EMPTY.with(Lineage.of(7)),
                 () -> EMPTY.with(Repair.of(Repair.Step.CORRUPT)),
-                () -> EMPTY.in(Stage.EMPTY, History.of(0), List.of(SELF), false, Repair.NONE),
-                () -> EMPTY.in(Stage.FOUNDING, History.of(7), List.of(OTHER), false, Repair.NONE),
-                () -> FULL.with(History.of(0)),
+                () -> EMPTY.in(Stage.EMPTY, Lineage.of(0), List.of(SELF), false, Repair.NONE),
+                () -> EMPTY.in(Stage.FOUNDING, Lineage.of(7), List.of(OTHER), false, Repair.NONE),
+                () -> FULL.with(Lineage.of(0)),
                 () -> FULL.with(FORKED),
                 () -> FULL.with(Repair.of(Repair.Step.EXPORT)),
-                () -> FULL.with(History.of(7)).with(Repair.of(Repair.Step.BUMP)),
+                () -> FULL.with(Lineage.of(7)).with(Repair.of(Repair.Step.BUMP)),
                 () -> Repair.of(Repair.Step.RESTORE));
         assertThat(invalid)
                 .allSatisfy(change -> assertThatThrownBy(change::run).isInstanceOf(IllegalArgumentException.class));

@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.autopilot;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.Member;
+import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.raft.spi.PeerTransportProvider.Peers;
+import dev.quorate.server.autopilot.state.Instance;
+import dev.quorate.server.autopilot.state.Report;
+import dev.quorate.server.backup.BackupLocations;
+import dev.quorate.server.backup.BackupOwner;
+import dev.quorate.server.backup.ExistingBackups;
+import dev.quorate.server.backup.store.BackupStore;
+import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.MemberCheck;
+import dev.quorate.server.datadir.RecoverFiles;
+import dev.quorate.server.datadir.StorageEngines;
+import dev.quorate.server.feature.Actions;
+import dev.quorate.server.feature.FeatureHost;
+import dev.quorate.server.feature.MemberFeature;
+import dev.quorate.server.feature.MemberFeature.KnownCluster;
+import dev.quorate.server.feature.RestoredMember;
+import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.runtime.StartWaits;
+import dev.quorate.server.timeline.Lineage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.BiFunction;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the {@link Autopilot} of a member on real files and sockets. Thread-safe. */
+@API(status = API.Status.INTERNAL)
+public final class AutopilotFeature implements MemberFeature {
+    private final MemberConfig config;
+    private final Adapters adapters;
+    private final @Nullable SnapshotFormat format;
+    private final BackupLocations locations;
+    private volatile @Nullable Autopilot autopilot; // null until it has read the data directory
+
+    public AutopilotFeature(MemberConfig config, Adapters adapters) {
+        this.config = config;
+        this.adapters = adapters;
+        format = adapters.first(SnapshotFormat.class).orElse(null);
+        if (format == null && config.cluster().autopilot().restores()) {
+            throw new BootException(
+                    "initial-snapshot needs a snapshot format on the class path: add quorate-storage-bbolt");
+        }
+        locations = new BackupLocations(config, adapters);
+    }
+
+    /** Waits until this instance has a cluster. */
+    @Override
+    public void prepare(FeatureHost host) {
+        Actions actions = new Actions(host.metrics(), host.audit());
+        Path data = config.storage().dataDir();
+        DataDir.resumeReplacement(data);
+        host.checkV2Data();
+        RecoverFiles requests = new RecoverFiles(data, host.clock()::wallMillis);
+        try (InstanceFolder folder =
+                new InstanceFolder(data, () -> DataDir.open(data, null)::close, new Storage(host), requests)) {
+            Autopilot.Ports ports = new Autopilot.Ports(
+                    folder,
+                    new Network(host),
+                    host.clock(),
+                    host.threads().timer(),
+                    new SecureRandom()::nextLong,
+                    actions,
+                    host.problems());
+            try (Autopilot starting = new Autopilot(config, ports, snapshotFiles(), host.waits()::setAwaited)) {
+                host.waits()
+                        .setAwaited("the seeds "
+                                + String.join(", ", config.seeds().members().keySet()));
+                autopilot = starting;
+                for (Future<?> wait = starting.advance(); wait != null; wait = starting.advance()) {
+                    await(wait, host.waits());
+                }
+                host.waits().setAwaited("");
+            }
+        }
+    }
+
+    private static void await(Future<?> wait, StartWaits waits) {
+        waits.await(() -> {
+            try {
+                return Optional.ofNullable(wait.get());
+            } catch (ExecutionException e) {
+                throw new IllegalStateException(e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new BootException("the start of the member was interrupted", e);
+            }
+        });
+    }
+
+    private Autopilot.SnapshotFiles snapshotFiles() {
+        BackupOwner owner = BackupOwner.ofSeeds(config);
+        BackupStore backups = format == null ? null : locations.backups(format, 0, () -> 0);
+        return new Autopilot.SnapshotFiles(
+                format,
+                () -> backups == null ? Optional.empty() : ExistingBackups.describe(backups, owner),
+                format == null ? null : locations.initialSnapshots(format),
+                locations.listingPause());
+    }
+
+    private Autopilot prepared() {
+        return Objects.requireNonNull(autopilot);
+    }
+
+    /** Returns the forced recoveries that this instance has recorded. */
+    public Lineage lineage() {
+        Instance own = prepared().record();
+        return own == null ? Lineage.of(0) : own.lineage();
+    }
+
+    /** See {@link Autopilot#describeCopies}. */
+    public String describeCopies() {
+        return prepared().describeCopies();
+    }
+
+    @Override
+    public Optional<KnownCluster> cluster() {
+        return Optional.ofNullable(autopilot).flatMap(Autopilot::cluster);
+    }
+
+    @Override
+    public void attach(RestoredMember member) {
+        prepared().attach(member);
+    }
+
+    @Override
+    public CompletableFuture<?> join(CompletableFuture<Void> published) {
+        return prepared().join(published);
+    }
+
+    @Override
+    public void ready() {
+        prepared().ready();
+    }
+
+    @Override
+    public Throwable onFailure(Throwable cause) {
+        return autopilot == null ? cause : prepared().onFailure(cause);
+    }
+
+    @Override
+    public void close() {
+        locations.close();
+    }
+
+    private record Network(FeatureHost host) implements Autopilot.Network {
+        @Override
+        public CompletionStage<Bytes> ask(String url, Bytes request, long timeoutNanos) {
+            return host.ask(url, Report.CALL, request, timeoutNanos);
+        }
+
+        @Override
+        public List<Member> membersAt(String url) {
+            return host.membersAt(url);
+        }
+
+        @Override
+        public Peers open(long memberId) {
+            return host.openPeerPort(memberId);
+        }
+    }
+
+    private final class Storage implements InstanceFolder.Storage {
+        private final FeatureHost host;
+
+        Storage(FeatureHost host) {
+            this.host = host;
+        }
+
+        @Override
+        public boolean holdsLog() {
+            return DataDir.holdsLog(config.storage());
+        }
+
+        @Override
+        public boolean holdsStore() {
+            return DataDir.holdsStore(config.storage().dataDir());
+        }
+
+        @Override
+        public void verify(Path folder) throws IOException {
+            MemberCheck.verify(folder, name -> StorageEngines.named(name, adapters), format);
+        }
+
+        @Override
+        public <T> T open(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work) {
+            return host.withStore(work);
+        }
+    }
+}

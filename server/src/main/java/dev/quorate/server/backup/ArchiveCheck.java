@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
+import dev.quorate.raft.spi.LogReader.Slice;
+import dev.quorate.server.backup.ArchiveState.Chain;
+import dev.quorate.server.backup.ArchiveState.End;
+import dev.quorate.server.backup.BackupCatalog.Entry;
+import dev.quorate.server.backup.segment.LogLink;
+import dev.quorate.server.backup.segment.LogMark;
+import dev.quorate.server.backup.segment.LogSource;
+import dev.quorate.server.backup.segment.Segment;
+import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.timeline.TimelineId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Compares the archive in the location with the member's log, to find where the archive continues. Blocks. Stateless.
+ */
+record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource source) {
+    private static final Logger LOG = Logs.of(ArchiveCheck.class);
+    private static final long SEGMENT_BYTES_MAX = 4 << 20;
+
+    /** Where the archive continues, and whether a restore can get there. */
+    record Found(End end, Chain chain) {}
+
+    /**
+     * Finds the end of the archive, and checks that it has no gap since the last full backup.
+     *
+     * @param current the end as this member knows it
+     * @return empty if another log has archived entries under this timeline
+     */
+    Optional<Found> find(TimelineId timeline, List<Entry> backups, Supplier<@Nullable End> current) throws IOException {
+        List<Entry> bases = BackupCatalog.basesOf(backups, timeline);
+        if (bases.isEmpty()) {
+            return Optional.of(fromNow(timeline));
+        }
+        Entry base = bases.get(0);
+        List<SegmentName> log = catalog.log(timeline, base.index());
+        List<SegmentName> chain = SegmentName.chain(log, base.index());
+        Chain state = Chain.COMPLETE;
+        LogLink link = base.link();
+        LogMark mark = base.mark();
+        try {
+            if (!chain.isEmpty()) {
+                SegmentName name = chain.get(chain.size() - 1);
+                link = new LogLink(name.last(), name.term(), 0);
+                Segment last = catalog.read(name);
+                link = last.link(name.last());
+                mark = last.lastMark();
+            }
+            catalog.store.get(base.name()).close(); // checks the key
+        } catch (IOException | SnapshotException e) {
+            state = Chain.BROKEN;
+            LOG.atWarn().addKeyValue("error", FailureText.of(e)).log("cannot read the archive; writing a full backup");
+        }
+        if (isOfAnotherLog(link)) {
+            return Optional.empty();
+        } else if (!log.isEmpty() && log.get(log.size() - 1).last() > link.index()) {
+            LOG.atWarn().addKeyValue("index", link.index() + 1).log("the log archive lacks an entry; repairing it");
+        }
+        if (!hasEntriesAfter(link.index())) {
+            return Optional.of(fromNow(timeline));
+        }
+        End end = new End(timeline, link.index(), link.hash(), mark);
+        return Optional.of(
+                new Found(log.isEmpty() && bases.size() > 1 ? endBefore(end, bases.get(1), current) : end, state));
+    }
+
+    /** Returns an archive that begins at the last applied entry, and so needs a full backup. */
+    Found fromNow(TimelineId timeline) {
+        LogMark now = source.mark();
+        return new Found(new End(timeline, now.index(), 0, now), Chain.BROKEN);
+    }
+
+    /** The entries just before a backup are archived too, so that each moment can be restored. */
+    private End endBefore(End backup, Entry earlier, Supplier<@Nullable End> known) throws IOException {
+        List<SegmentName> chain = SegmentName.chain(catalog.log(backup.timeline(), earlier.index()), earlier.index());
+        long index =
+                chain.isEmpty() ? earlier.index() : chain.get(chain.size() - 1).last();
+        End current = known.get();
+        if (current != null && current.timeline().equals(backup.timeline()) && current.index() == index) {
+            return current;
+        }
+        return index < backup.index() && hasEntriesAfter(index)
+                ? new End(backup.timeline(), index, 0, earlier.mark())
+                : backup;
+    }
+
+    private boolean hasEntriesAfter(long index) {
+        return index >= source.reader().durableIndex()
+                || read(index + 1, index + 1).isPresent();
+    }
+
+    private boolean isOfAnotherLog(LogLink link) throws IOException {
+        if (link.index()
+                > source.mark().index()) { // a later leader may have archived entries that are not applied here
+            cluster.catchUp();
+            if (!cluster.isLeader()) {
+                throw new IOException("the member is no longer the leader");
+            } else if (link.index() > source.mark().index()) {
+                return true;
+            }
+        }
+        long hash = hashOf(link.index());
+        long term = source.reader().term(link.index());
+        return term > 0 && link.contradicts(new LogLink(link.index(), term, hash));
+    }
+
+    /** Returns the hash of an applied entry; 0 if the WAL does not have it. */
+    long hashOf(long index) {
+        return read(index, index)
+                .map(slice -> LogLink.of(slice.entries().get(0)).hash())
+                .orElse(0L);
+    }
+
+    /** Reads the entries for one segment. Returns empty if the WAL does not have the first of them. */
+    Optional<Slice> read(long first, long last) {
+        try {
+            return first < 1 || last > source.reader().durableIndex()
+                    ? Optional.empty()
+                    : source.reader().read(first, last, SEGMENT_BYTES_MAX);
+        } catch (UncheckedIOException e) {
+            LOG.atWarn().addKeyValue("error", FailureText.of(e)).log("cannot read the WAL for the log archive");
+            return Optional.empty();
+        }
+    }
+}

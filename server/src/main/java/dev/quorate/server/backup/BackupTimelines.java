@@ -1,0 +1,266 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.server.backup.BackupCatalog.Entry;
+import dev.quorate.server.backup.segment.LogMark;
+import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.store.BackupStore;
+import dev.quorate.server.timeline.Ancestry;
+import dev.quorate.server.timeline.TimelineId;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The states that a location can restore, for a tool that knows no cluster. It reads only names and records. The
+ * methods that choose a state throw {@link SnapshotException} unless exactly one timeline has it. Immutable.
+ */
+@API(status = API.Status.INTERNAL)
+public final class BackupTimelines {
+    private final BackupCatalog catalog;
+    private final List<Entry> entries;
+    private final List<KnownSnapshot> missing;
+    private final Map<TimelineId, List<SegmentName>> logs;
+    private final List<Span> spans = new ArrayList<>();
+
+    /** Consecutive states of one timeline. Each revision and each time from the first to the last can be restored. */
+    public record Span(TimelineId timeline, LogMark first, LogMark last, int backups, int segments) {}
+
+    /** Reads a location. Blocks. */
+    public BackupTimelines(BackupStore store) throws IOException {
+        catalog = new BackupCatalog(store);
+        entries = catalog.list();
+        missing = catalog.listMissing();
+        logs = catalog.wholeLog().stream().collect(Collectors.groupingBy(SegmentName::timeline));
+        for (Entry backup : entries.stream()
+                .filter(Entry::isClean)
+                .sorted(Comparator.comparingLong((Entry one) -> one.timelineId().value())
+                        .thenComparingLong(Entry::index))
+                .toList()) {
+            add(backup);
+        }
+        spans.sort(Comparator.comparingLong(span -> span.first.millis()));
+    }
+
+    private void add(Entry backup) {
+        TimelineId timeline = backup.timelineId();
+        Span open = spans.isEmpty() ? null : spans.get(spans.size() - 1);
+        if (open != null && open.timeline.equals(timeline) && open.last.index() >= backup.index()) {
+            boolean later = open.last.index() == backup.index()
+                    && open.last.millis() < backup.mark().millis();
+            LogMark last = later || open.last.revision() < backup.mark().revision() ? backup.mark() : open.last;
+            spans.set(spans.size() - 1, new Span(timeline, open.first, last, open.backups + 1, open.segments));
+            return;
+        }
+        List<SegmentName> chain = SegmentName.chain(logOf(backup), backup.index());
+        LogMark last = backup.mark();
+        for (SegmentName name : chain) {
+            last = new LogMark(
+                    name.last(), Math.max(last.revision(), name.revision()), Math.max(last.millis(), name.millis()));
+        }
+        spans.add(new Span(timeline, backup.mark(), last, 1, chain.size()));
+    }
+
+    /** A snapshot of {@code recover} may end with entries that were never committed, so no segment continues it. */
+    private List<SegmentName> logOf(Entry backup) {
+        return backup.isBase() ? logs.getOrDefault(backup.timelineId(), List.of()) : List.of();
+    }
+
+    /** Returns the spans, the earliest first. */
+    public List<Span> spans() {
+        return List.copyOf(spans);
+    }
+
+    /** Describes each object that is missing, or cannot be read. */
+    public List<String> faults() {
+        List<String> faults = new ArrayList<>();
+        missing.forEach(
+                known -> faults.add(known.path() + " is missing; if it was deleted on purpose, delete its record too"));
+        entries.stream()
+                .filter(backup -> !backup.error().isEmpty())
+                .forEach(backup -> faults.add(locate(backup) + ": " + backup.error()));
+        return faults;
+    }
+
+    /** Describes each object that is in no span. */
+    public List<String> others() {
+        List<String> others = new ArrayList<>();
+        for (Entry backup : entries) {
+            if (backup.lacksRecord()) {
+                others.add(locate(backup) + " has no record");
+            } else if (backup.known() != null && !backup.isClean()) {
+                others.add(locate(backup) + " was written during the alarm CORRUPT");
+            }
+        }
+        logs.forEach((timeline, log) -> {
+            long end = spansOf(timeline).stream()
+                    .mapToLong(span -> span.last.index())
+                    .max()
+                    .orElse(0);
+            if (log.get(log.size() - 1).last() > end) {
+                others.add("timeline " + timeline + " has segments that follow no full backup, or a gap");
+            }
+        });
+        return others;
+    }
+
+    private String locate(Entry backup) {
+        return catalog.store.locate(backup.name());
+    }
+
+    private List<Span> spansOf(TimelineId timeline) {
+        return spans.stream().filter(span -> span.timeline.equals(timeline)).toList();
+    }
+
+    /** Returns the latest state of a timeline; null for the one that continues all others. */
+    public RestorePoint latest(@Nullable TimelineId timeline) {
+        Entry base = latestOf(choose(timeline, span -> true, "a backup", true));
+        requireNoLaterBackup(base, Long.MAX_VALUE);
+        return RestorePoint.atIndex(
+                catalog, base, logOf(base), base.latest().position().index());
+    }
+
+    /** Returns the state at a time. It has no write that a leader has applied later. */
+    public RestorePoint atTime(@Nullable TimelineId timeline, long millis) {
+        TimelineId id = choose(
+                timeline,
+                span -> span.first.millis() <= millis,
+                "a backup up to " + Instant.ofEpochMilli(millis),
+                true);
+        Entry base = lastBackup(id, backup -> backup.mark().millis() <= millis);
+        if (timeline == null) {
+            requireNoSuccessorAt(id, millis);
+        }
+        if (base.equals(latestOf(id))) {
+            requireNoLaterBackup(base, millis);
+        }
+        return RestorePoint.atTime(
+                catalog,
+                base,
+                logOf(base),
+                millis,
+                latestOf(id).latest().position().index());
+    }
+
+    /** Returns the state at a revision. */
+    public RestorePoint atRevision(@Nullable TimelineId timeline, long revision) {
+        TimelineId id = choose(
+                timeline,
+                span -> span.first.revision() <= revision && revision <= span.last.revision(),
+                "the revision " + revision + ", which is not archived, or was skipped by a recovery",
+                false);
+        Entry base = lastBackup(
+                id,
+                backup -> backup.isBase()
+                        ? backup.mark().revision() <= revision
+                        : backup.mark().revision() == revision);
+        return RestorePoint.atRevision(catalog, base, logOf(base), revision);
+    }
+
+    /** The last backup of a timeline may stay for its lost writes, while the retention deletes those of later ones. */
+    private void requireNoSuccessorAt(TimelineId id, long millis) {
+        boolean ended = spansOf(id).stream().allMatch(span -> span.last.millis() < millis);
+        for (Span span : ended ? spans : List.<Span>of()) {
+            BackupOrigin origin = originOf(span.timeline);
+            Ancestry later = origin.timeline().ancestry();
+            boolean descends = later.descendsFrom(id)
+                    && origin.owner().matches(originOf(id).owner());
+            // Only its own records tell when a timeline began.
+            boolean unknown = later.forks().keySet().stream()
+                    .dropWhile(ancestor -> !ancestor.equals(id))
+                    .anyMatch(ancestor -> spansOf(ancestor).isEmpty());
+            if ((later.beganMillis() <= millis || unknown) && (descends || succeeds(span.timeline, id))) {
+                throw new SnapshotException(
+                        catalog.store.locate("") + " has no backup of the timeline that the cluster may have had at "
+                                + Instant.ofEpochMilli(millis) + ". The last state before that is --timeline="
+                                + id + " --rev="
+                                + latestOf(id).latest().revision(),
+                        null);
+            }
+        }
+    }
+
+    /** A backup that is missing, or whose record cannot be read, may be the one that was asked for. */
+    private void requireNoLaterBackup(Entry base, long millis) {
+        boolean later = missing.stream()
+                        .anyMatch(known -> known.origin() != null
+                                && Objects.requireNonNull(known.origin()).millis() <= millis
+                                && !base.latest().supersedes(known)
+                                && (base.isOf(known.timelineId()) || known.supersedes(base.latest())))
+                || entries.stream()
+                        .anyMatch(other ->
+                                !other.error().isEmpty() && other.name().compareTo(base.name()) > 0);
+        if (later) {
+            throw new SnapshotException(
+                    String.join("; ", faults()) + ". The latest state without it is --timeline="
+                            + base.timelineId() + " --rev="
+                            + base.latest().revision(),
+                    null);
+        }
+    }
+
+    private BackupOrigin originOf(TimelineId timeline) {
+        return Objects.requireNonNull(latestOf(timeline).origin());
+    }
+
+    private Entry latestOf(TimelineId timeline) {
+        return lastBackup(timeline, backup -> true);
+    }
+
+    private Entry lastBackup(TimelineId timeline, Predicate<Entry> wanted) {
+        return entries.stream()
+                .filter(backup -> backup.isClean() && backup.isOf(timeline) && wanted.test(backup))
+                .reduce((one, other) ->
+                        other.latest().position().compareTo(one.latest().position()) > 0 ? other : one)
+                .orElseThrow();
+    }
+
+    private TimelineId choose(@Nullable TimelineId named, Predicate<Span> wanted, String what, boolean successorWins) {
+        List<TimelineId> ids = spans.stream()
+                .filter(span -> (named == null || named.equals(span.timeline)) && wanted.test(span))
+                .map(Span::timeline)
+                .distinct()
+                .toList();
+        List<TimelineId> last = ids.stream()
+                .filter(id -> !successorWins || ids.stream().noneMatch(other -> succeeds(other, id)))
+                .toList();
+        String location = catalog.store.locate("");
+        if (ids.isEmpty()) {
+            List<String> notes = new ArrayList<>(faults());
+            notes.addAll(spans.isEmpty() ? others() : List.of("\"quoratectl backup list\" shows what it has"));
+            throw new SnapshotException(
+                    (named == null ? "" : "timeline " + named + " in ") + location + " does not have "
+                            + what
+                            + notes.stream().limit(3).map(note -> "; " + note).collect(Collectors.joining()),
+                    null);
+        } else if (last.size() != 1) {
+            throw new SnapshotException(
+                    location + " has several timelines, each with writes that the others may lack: choose one of "
+                            + (last.isEmpty() ? ids : last)
+                                    .stream().map(TimelineId::toString).collect(Collectors.joining(", "))
+                            + " with --timeline",
+                    null);
+        }
+        return last.get(0);
+    }
+
+    /** A drill continues the timeline that it was restored from too, but has another token or other addresses. */
+    private boolean succeeds(TimelineId later, TimelineId earlier) {
+        KnownSnapshot one = latestOf(later).latest();
+        KnownSnapshot other = latestOf(earlier).latest();
+        return !later.equals(earlier)
+                && one.supersedes(other)
+                && Objects.requireNonNull(one.origin())
+                        .owner()
+                        .matches(Objects.requireNonNull(other.origin()).owner());
+    }
+}

@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import dev.quorate.api.snapshot.ObjectStore.WrongKeyException;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
+import dev.quorate.server.backup.BackupCatalog.Entry;
+import dev.quorate.server.backup.store.BackupStore.FullException;
+import dev.quorate.server.timeline.Timeline;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Checks that a member could write a backup. Followers check too, since a wrong location would otherwise show only
+ * after a leader change. All methods block. Confined to the worker.
+ */
+final class LocationCheck {
+    private final BackupHost host;
+    private final BackupCatalog catalog;
+    private final BackupPruner pruner;
+    private String decrypted = ""; // the last backup that this member's keys have fitted
+    private String wrongKey = ""; // why they did not fit the last backup that it could read
+
+    LocationCheck(BackupHost host, BackupCatalog catalog, BackupPruner pruner) {
+        this.host = host;
+        this.catalog = catalog;
+        this.pruner = pruner;
+    }
+
+    /** Lists the backups, and frees space if the next one would not fit. */
+    List<Entry> prepare() throws IOException {
+        catalog.store.prepare();
+        List<Entry> backups = catalog.listWithoutLog();
+        try {
+            catalog.store.requireSpace(
+                    backups.isEmpty() ? 0 : backups.get(0).item().bytes());
+        } catch (FullException e) {
+            pruner.tryPrune(host.retention(), catalog.list());
+        }
+        return backups;
+    }
+
+    /**
+     * Throws if this member has the wrong key. It would replace the backups with ones that the operator cannot read.
+     */
+    void checkKey(List<Entry> backups) throws IOException {
+        BackupRetention retention = host.retention();
+        List<Entry> own = retention.held() instanceof Timeline timeline
+                ? BackupCatalog.basesOf(backups, timeline.id())
+                : List.of();
+        // A new timeline has no backup yet, but its backups will replace those of its ancestors.
+        Entry latest = Stream.concat(
+                        own.stream(),
+                        backups.stream().filter(backup -> backup.isBase() && retention.isOfLog(backup.latest())))
+                .findFirst()
+                .orElse(null);
+        if (latest == null || latest.name().equals(decrypted)) {
+            return;
+        }
+        try {
+            catalog.store.checkKey(latest.name());
+            decrypted = latest.name();
+            wrongKey = "";
+        } catch (WrongKeyException e) {
+            wrongKey = FailureText.of(e);
+        } catch (IOException e) { // a damaged backup must not prevent the next one
+            Logs.of(LocationCheck.class)
+                    .atWarn()
+                    .addKeyValue("error", FailureText.of(e))
+                    .log("cannot read the latest backup");
+        }
+        if (!wrongKey.isEmpty()) {
+            throw new IOException(wrongKey + ". Until then, this member writes no backups. If that key is lost,"
+                    + " give all members a new prefix in --backup-url");
+        }
+    }
+
+    /** Returns a recent backup of another cluster with this one's token and addresses; empty if there is none. */
+    String findRival(List<Entry> backups) {
+        List<Entry> rivals =
+                host.retention().rivals(backups, 2 * host.config().interval().toMillis());
+        return rivals.isEmpty() ? "" : catalog.store.locate(rivals.get(0).name());
+    }
+}

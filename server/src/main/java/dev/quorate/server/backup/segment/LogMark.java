@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup.segment;
+
+import org.apiguardian.api.API;
+
+/**
+ * A state that a leader has observed. Entries have no time of their own.
+ *
+ * @param index of the last applied entry
+ * @param revision of the keys after that entry
+ * @param millis a time by the leader's clock at which that entry was already applied
+ */
+@API(status = API.Status.INTERNAL)
+public record LogMark(long index, long revision, long millis) {}

@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.boot;
+
+import dev.quorate.api.platform.Adapters;
+import dev.quorate.server.audit.AuditFeature;
+import dev.quorate.server.autopilot.AutopilotFeature;
+import dev.quorate.server.autopilot.InstanceFolder;
+import dev.quorate.server.backup.BackupFeature;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.datadir.StorageEngines;
+import dev.quorate.server.feature.MemberFeature;
+import dev.quorate.server.space.SpaceFeature;
+import dev.quorate.server.timeline.Lineage;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** The list of a member's features. No other class of the member names a feature. */
+final class Features {
+    private Features() {}
+
+    /** Returns the features that the settings turn on, in the order in which they start. */
+    static List<MemberFeature> of(MemberConfig config, Adapters adapters) {
+        List<MemberFeature> features = new ArrayList<>();
+        String auditLog = config.service().auth().auditLog();
+        boolean autopilotOn = config.cluster().autopilot().enabled();
+        Supplier<String> keptData = () -> "";
+        Supplier<Lineage> lineage = () -> Lineage.of(0);
+        if (!auditLog.isEmpty()) {
+            features.add(new AuditFeature(auditLog));
+        }
+        if (autopilotOn && StorageEngines.isDurable(config, adapters)) {
+            AutopilotFeature autopilot = new AutopilotFeature(config, adapters);
+            features.add(autopilot);
+            keptData = autopilot::describeCopies;
+            lineage = autopilot::lineage;
+        }
+        features.add(new SpaceFeature(autopilotOn, keptData));
+        if (config.maintenance().backup().isEnabled()) {
+            features.add(new BackupFeature(config, adapters, lineage));
+        }
+        return List.copyOf(features);
+    }
+
+    /** Changes the lineage in the autopilot's record while the autopilot is off, since it may be turned on again. */
+    static void updateLineage(Path data, UnaryOperator<Lineage> change) {
+        InstanceFolder.updateLineage(data, change);
+    }
+}

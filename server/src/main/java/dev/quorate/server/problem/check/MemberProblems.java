@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.problem.check;
+
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.model.AlarmMember;
+import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.membership.Membership;
+import dev.quorate.raft.spi.Consensus;
+import dev.quorate.raft.spi.ConsensusStatus;
+import dev.quorate.server.app.Member;
+import dev.quorate.server.config.ClusterConfig;
+import dev.quorate.server.problem.ProblemList;
+import dev.quorate.server.runtime.Environment;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
+
+/** The problems that show in the state of a running member. Its checks are called by one thread at a time. */
+@API(status = API.Status.INTERNAL)
+public final class MemberProblems {
+    private static final int LEADERLESS_ELECTIONS = 4;
+    private static final int ELECTIONS_MAX = 3;
+    private static final int PAUSES_MAX = 2;
+    private static final Map<MemoryBudget.Use, ProblemCode> CAUSES = Map.of(
+            MemoryBudget.Use.CONNECTIONS, ProblemCode.CLIENTS_WATCHERS,
+            MemoryBudget.Use.WATCHES, ProblemCode.CLIENTS_SLOW_WATCHERS,
+            MemoryBudget.Use.RESPONSES, ProblemCode.CLIENTS_LISTS);
+
+    private final Member member;
+    private final Consensus consensus;
+    private final Environment environment;
+    private final long electionNanos;
+    private final RecentCount elections = new RecentCount(15);
+    private final RecentCount pauses = new RecentCount(5);
+    private final Map<MemoryBudget.Use, RecentCount> refusals = new EnumMap<>(MemoryBudget.Use.class);
+    private final WatcherProblems watchers;
+    private long leaderNanos; // when a leader was last known
+    private long leaderTerm;
+    private long polledNanos;
+
+    private MemberProblems(Member member, Environment environment) {
+        this.member = member;
+        this.environment = environment;
+        consensus = member.replication().consensus();
+        electionNanos =
+                TimeUnit.MILLISECONDS.toNanos(Math.max(1000, member.settings().electionMillis()));
+        watchers = new WatcherProblems(member.clientCounts()::nameOf);
+        leaderNanos = now();
+        polledNanos = leaderNanos;
+    }
+
+    /** Adds the checks of a member that has joined its log to its list. */
+    public static void watch(
+            Member member, Environment environment, LongSupplier freeBytes, long reserveBytes, PeerProblems peers) {
+        MemberProblems checks = new MemberProblems(member, environment);
+        Membership membership = member.membership();
+        List<List<String>> urls = PeerUrlCheck.configured(member.settings().config());
+        ProblemList list = environment.problems();
+        ClusterConfig cluster = member.settings().config().cluster();
+        if (cluster.forceNew() && !cluster.autopilot().enabled()) {
+            list.watch(() -> List.of(ProblemCode.MEMBERS_FORCED.of(
+                    "it runs with --force-new-cluster, which removes all other members at each startup")));
+        }
+        list.watch(checks::raft);
+        LaggingFollowers lag = new LaggingFollowers(checks::followers, environment.clock());
+        list.watch(lag::problems, lag);
+        list.watch(checks::resources);
+        list.watch(checks::clients);
+        new SharedSettings(environment.metrics()).show(member, environment);
+        list.watch(new SpaceProblems(
+                member.state(), member.clientCounts()::leaseSources, environment, freeBytes, reserveBytes)::problems);
+        list.watch(() -> peers.problems(membership));
+        list.watch(() ->
+                PeerUrlCheck.problems(urls, membership.member(member.settings().memberId()), membership));
+    }
+
+    private long now() {
+        return environment.clock().monotonicNanos();
+    }
+
+    private List<Problem> raft() {
+        List<Problem> found = new ArrayList<>();
+        ConsensusStatus status = consensus.status();
+        boolean elected = false;
+        if (status.leaderId() != 0) {
+            // A learner gets no vote requests, so it cannot tell an election from a transfer.
+            elected = leaderTerm != 0
+                    && status.term() != leaderTerm
+                    && status.term() != consensus.transferTerm()
+                    && member.membership().isVoter(status.memberId());
+            leaderTerm = status.term();
+            leaderNanos = now();
+        } else if (now() - leaderNanos > LEADERLESS_ELECTIONS * electionNanos) {
+            found.add(ProblemCode.QUORUM_NO_LEADER.of("no leader is known"));
+        }
+        long count = elections.count(elected, now());
+        if (count > ELECTIONS_MAX) {
+            found.add(ProblemCode.QUORUM_ELECTIONS.of("the leader was lost " + count + " times in 15 minutes"));
+        }
+        for (AlarmMember alarm : member.state().alarms().get(AlarmType.NONE)) {
+            var owner = member.membership().member(alarm.memberId());
+            String id = Long.toHexString(alarm.memberId());
+            found.add((alarm.alarm() == AlarmType.NOSPACE ? ProblemCode.ALARMS_NOSPACE : ProblemCode.ALARMS_CORRUPT)
+                    .of(
+                            id,
+                            "the alarm " + alarm.alarm() + " of " + (owner == null ? id : owner.name())
+                                    + " refuses writes"));
+        }
+        return found;
+    }
+
+    private List<LaggingFollowers.Follower> followers() {
+        List<LaggingFollowers.Follower> followers = new ArrayList<>();
+        ConsensusStatus own = consensus.status();
+        for (var other : member.membership().members()) {
+            String name = other.name().isEmpty() ? Long.toHexString(other.id()) : other.name();
+            long match = member.matchIndexOf(other.id());
+            double lag = member.lagOf(other.id());
+            if (other.id() == own.memberId() && own.leaderId() != 0 && own.leaderId() != own.memberId()) {
+                // The leader does not see the entries that a follower has stored, but not yet applied.
+                followers.add(new LaggingFollowers.Follower(
+                        other.id(), name, "applies", own.commitIndex(), own.appliedIndex()));
+            } else if (lag > 0) {
+                followers.add(new LaggingFollowers.Follower(other.id(), name, "receives", match + (long) lag, match));
+            }
+        }
+        return followers;
+    }
+
+    private List<Problem> resources() {
+        List<Problem> found = new ArrayList<>();
+        List<String> stalled = member.services().health().stalledWorkers();
+        if (!stalled.isEmpty()) {
+            found.add(ProblemCode.STALL_WORKERS.of("these threads make no progress: " + String.join(", ", stalled)));
+        }
+        long lateNanos = now() - polledNanos - TimeUnit.MILLISECONDS.toNanos(ProblemList.INTERVAL_MILLIS);
+        polledNanos = now();
+        long count = pauses.count(lateNanos > electionNanos, polledNanos);
+        if (count > PAUSES_MAX) {
+            found.add(ProblemCode.STALL_PAUSES.of(
+                    "the process was paused for over an election timeout " + count + " times in five minutes"));
+        }
+        return found;
+    }
+
+    /** Reports a lack of memory only if no problem of clients explains it. */
+    private List<Problem> clients() {
+        List<Problem> found = new ArrayList<>(member.clientCounts().problems());
+        found.addAll(watchers.problems(
+                member.watches().usage(WatcherProblems.WATCHERS_MIN),
+                environment.memory().share(MemoryBudget.Use.CONNECTIONS),
+                now()));
+        for (MemoryBudget.Use use : MemoryBudget.Use.values()) {
+            RecentCount recent = refusals.computeIfAbsent(use, first -> new RecentCount(5));
+            long refused = recent.update(environment.memory().share(use).refusals(), now());
+            String share = use.name().toLowerCase(Locale.ROOT);
+            ProblemCode cause = CAUSES.get(use);
+            if (cause != null && found.stream().anyMatch(cause::is)) {
+                recent.forget();
+            } else if (refused > 0 && use != MemoryBudget.Use.KEYS) { // that share has a problem of its own
+                found.add(ProblemCode.MEMORY_REFUSALS.of(
+                        share, "the memory for " + share + " had no room " + refused + " times in five minutes"));
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.timeline;
+
+import dev.quorate.api.bytes.Bytes;
+import org.apiguardian.api.API;
+
+/**
+ * The response of a member to its leader: the state that it holds, and what it finds in its backup location.
+ *
+ * @param writing whether the member writes a backup at the moment
+ * @param lastMillis the time of the last backup of the held timeline in the location; 0 for none
+ * @param lastSerial the highest serial among those backups
+ * @param visible the backups of all timelines in the location
+ */
+@API(status = API.Status.INTERNAL)
+public record TimelineStatus(
+        TimelineState held, boolean writing, long lastMillis, long lastSerial, SeenBackups visible) {
+    /** Returns the status of a member that has no location, or cannot read it. */
+    public static TimelineStatus withoutBackups(TimelineState held, boolean writing) {
+        return new TimelineStatus(held, writing, 0, 0, SeenBackups.NONE);
+    }
+
+    public Bytes encode() {
+        return TimelineCodec.encode(this);
+    }
+
+    public static TimelineStatus decode(Bytes message) {
+        return TimelineCodec.decodeStatus(message);
+    }
+}
