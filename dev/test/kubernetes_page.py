@@ -449,7 +449,7 @@ class Bucket:
             follow("clear the snapshot")
             self.assert_all_writes()
             self.await_archive()
-            run(f"kubectl exec quorate-0 -- /chart/backup verify --history {self.spans()[-1]['history']}")
+            run(f"kubectl exec quorate-0 -- /chart/backup verify --timeline {self.spans()[-1]['history']}")
         with step("wait with outdated values after a loss, and restore with the saved ones"):
             self.write("later")
             self.await_archive()

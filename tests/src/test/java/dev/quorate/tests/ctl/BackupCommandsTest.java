@@ -176,7 +176,7 @@ class BackupCommandsTest {
         "fetch DIR/backups DIR/new.db --rev 2 --time 0:00, 128, either",
         "fetch DIR/backups DIR/new.db --time 2001-01-01T00:00Z, 1, a backup up to 2001",
         "fetch DIR/backups DIR/new.db --history xyz, 128, hexadecimal",
-        "fetch DIR/backups DIR/new.db --history ffffffffffffffff, 1, history ffffffffffffffff in"
+        "fetch DIR/backups DIR/new.db --history ffffffffffffffff, 1, timeline ffffffffffffffff in"
     })
     void refusesWrongArguments(String line, int exitCode, String error) {
         assertThat(fail("backup " + line, exitCode)).contains(error).doesNotContain("SECRET");
@@ -190,7 +190,7 @@ class BackupCommandsTest {
         assertThat(fail("backup verify DIR/backups", 1)).contains("cannot replay");
         String error = fail("backup fetch DIR/backups DIR/new.db", 1).strip();
         assertThat(succeed("backup fetch DIR/backups DIR/new.db "
-                        + error.replaceAll(".*(--history=\\S+ --rev=\\d+).*", "$1")))
+                        + error.replaceAll(".*(--timeline=\\S+ --rev=\\d+).*", "$1")))
                 .contains("restored revision 3 ");
     }
 
