@@ -12,7 +12,9 @@ import org.apiguardian.api.API;
  * The objects below one prefix of a bucket. Names are relative to that prefix, and may contain slashes.
  *
  * <p>All methods block, but end within a bounded time if the service does not respond. They report each failure as an
- * {@link IOException} that names the cause and contains no credentials. Thread-safe.
+ * {@link IOException} that names the cause and contains no credentials. The adapter sorts each failure, also one of a
+ * returned stream, into one of three classes: {@link TransientException}, {@link UnreadableException}, or any other
+ * exception if the whole location is wrong, as with a missing bucket or permission. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public interface ObjectStore extends AutoCloseable {
@@ -30,6 +32,29 @@ public interface ObjectStore extends AutoCloseable {
     @FunctionalInterface
     interface Content {
         void writeTo(OutputStream out) throws IOException;
+
+        /** Returns about how many bytes it writes at most; 0 if unknown. Valid once it has written its first byte. */
+        default long expectedBytes() {
+            return 0;
+        }
+    }
+
+    /** Thrown if the same request may succeed later: after throttling, a timeout, an outage or expired credentials. */
+    final class TransientException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public TransientException(String message) {
+            super(message);
+        }
+    }
+
+    /** Thrown if one object stays unreadable until a person acts, such as an object in an archive storage class. */
+    class UnreadableException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public UnreadableException(String message) {
+            super(message);
+        }
     }
 
     /** Thrown if an object needs a key that the reader does not have. */
