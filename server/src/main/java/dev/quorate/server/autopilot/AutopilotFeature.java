@@ -50,7 +50,7 @@ public final class AutopilotFeature implements MemberFeature {
     private final BackupLocations locations;
     private volatile @Nullable Autopilot autopilot; // null until it has read the data directory
 
-    public AutopilotFeature(MemberConfig config, Adapters adapters) {
+    public AutopilotFeature(MemberConfig config, Adapters adapters, BackupLocations locations) {
         this.config = config;
         this.adapters = adapters;
         format = adapters.first(SnapshotFormat.class).orElse(null);
@@ -58,7 +58,7 @@ public final class AutopilotFeature implements MemberFeature {
             throw new BootException(
                     "initial-snapshot needs a snapshot format on the class path: add quorate-storage-bbolt");
         }
-        locations = new BackupLocations(config, adapters);
+        this.locations = locations;
     }
 
     /** Waits until this instance has a cluster. */

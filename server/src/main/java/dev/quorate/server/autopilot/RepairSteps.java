@@ -219,7 +219,9 @@ final class RepairSteps {
                 deleteDownload(download);
             }
         }
-        if (point != null) {
+        if (point != null && point.entriesMax() == 0) {
+            logRestored(point.start(), 0);
+        } else if (point != null) {
             long total = point.entriesMax();
             try (LogReplay log =
                     new LogReplay(engine, self.config(), LogReplay.environment(ports.clock(), ports.timer()))) {
@@ -234,13 +236,17 @@ final class RepairSteps {
                             .map(entry -> new Entry(1, index, entry.type(), entry.data()))
                             .toList());
                 });
-                LOG.atInfo()
-                        .addKeyValue("revision", reached.revision())
-                        .addKeyValue("time", Instant.ofEpochMilli(reached.millis()))
-                        .addKeyValue("replayed-entries", total)
-                        .log("restored the latest archived state");
+                logRestored(reached, total);
             }
         }
+    }
+
+    private static void logRestored(LogMark reached, long entries) {
+        LOG.atInfo()
+                .addKeyValue("revision", reached.revision())
+                .addKeyValue("time", Instant.ofEpochMilli(reached.millis()))
+                .addKeyValue("replayed-entries", entries)
+                .log("restored the latest archived state");
     }
 
     private static void deleteDownload(Path file) {

@@ -57,7 +57,7 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
                 link = last.link(name.last());
                 mark = last.lastMark();
             }
-            catalog.store.get(base.name()).close(); // checks the key
+            catalog.store.get(base.name()).close(); // fails if this member cannot decrypt the backup
         } catch (IOException | SnapshotException e) {
             state = Chain.BROKEN;
             LOG.atWarn().addKeyValue("error", FailureText.of(e)).log("cannot read the archive; writing a full backup");

@@ -41,13 +41,13 @@ public final class BackupFeature implements MemberFeature {
     private final CompletableFuture<BackupSchedule> schedule = new CompletableFuture<>();
     private final CompletableFuture<RaftLog> log = new CompletableFuture<>();
 
-    public BackupFeature(MemberConfig config, Adapters adapters, Supplier<Lineage> lineage) {
+    public BackupFeature(MemberConfig config, Adapters adapters, BackupLocations locations, Supplier<Lineage> lineage) {
         this.config = config;
         this.lineage = lineage;
         format = adapters.first(SnapshotFormat.class)
                 .orElseThrow(
                         () -> new BootException("no snapshot format is on the class path: add quorate-storage-bbolt"));
-        locations = new BackupLocations(config, adapters);
+        this.locations = locations;
     }
 
     @Override

@@ -130,7 +130,7 @@ final class BackupPruner {
                                 ? catalog.read(backup.name(), file, KnownSnapshot.Kind.BACKUP)
                                 : null;
                 unrecorded.put(backup.item(), new Entry(backup.item(), known, ""));
-            } catch (IOException | RuntimeException e) { // any file may have such a name
+            } catch (IOException | RuntimeException e) { // a file with the name of a backup may be no snapshot at all
                 return backup;
             }
         }
@@ -140,7 +140,7 @@ final class BackupPruner {
     /** A location may be immutable on purpose, so a refusal does not fail the backup. */
     private void delete(List<SegmentName> segments, List<Entry> expired, BackupRetention retention) {
         IOException refusal = null;
-        try { // first, because only the record of a backup shows whose they are
+        try { // segments go first: without the record of their backup, nothing shows that they are this cluster's
             for (SegmentName segment : segments) {
                 catalog.store.delete(segment.text());
             }

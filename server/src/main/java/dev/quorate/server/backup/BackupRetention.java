@@ -17,7 +17,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Decides which backups a member may delete. It is the only such decision, and a pure function of the records.
+ * Decides which backups a member may delete. A pure function of the records. The only other deletion of a backup is
+ * that of the {@link BackupWriter}, which removes its own upload if it cannot write the record.
  *
  * <p>A backup is deleted only if it is the cluster's own, enough later own backups exist, and the latest of them has
  * all its writes. These backups are the cluster's own:

@@ -121,7 +121,7 @@ public final class BackupTimelines {
         return spans.stream().filter(span -> span.timeline.equals(timeline)).toList();
     }
 
-    /** Returns the latest state of a timeline; null for the one that continues all others. */
+    /** Returns the latest state of a timeline. Null selects the timeline that continues all others. */
     public RestorePoint latest(@Nullable TimelineId timeline) {
         Entry base = latestOf(choose(timeline, span -> true, "a backup", true));
         requireNoLaterBackup(base, Long.MAX_VALUE);

@@ -92,7 +92,7 @@ final class BackupWriter {
 
     /** The backup in progress. Confined to the worker. */
     private final class Draft implements Content {
-        private @Nullable BackupContent content; // null if only the written file can tell
+        private @Nullable BackupContent content; // null if the snapshot hides its rows, so that the file has to be read
         private long entryHash;
         private long millis;
         private long bytes;

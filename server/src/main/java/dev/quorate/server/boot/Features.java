@@ -6,6 +6,7 @@ import dev.quorate.server.audit.AuditFeature;
 import dev.quorate.server.autopilot.AutopilotFeature;
 import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.backup.BackupFeature;
+import dev.quorate.server.backup.BackupLocations;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.feature.MemberFeature;
@@ -31,15 +32,18 @@ final class Features {
         if (!auditLog.isEmpty()) {
             features.add(new AuditFeature(auditLog));
         }
-        if (autopilotOn && StorageEngines.isDurable(config, adapters)) {
-            AutopilotFeature autopilot = new AutopilotFeature(config, adapters);
+        boolean backupsOn = config.maintenance().backup().isEnabled();
+        // It holds no resources until its first request.
+        BackupLocations locations = autopilotOn || backupsOn ? new BackupLocations(config, adapters) : null;
+        if (locations != null && autopilotOn && StorageEngines.isDurable(config, adapters)) {
+            AutopilotFeature autopilot = new AutopilotFeature(config, adapters, locations);
             features.add(autopilot);
             keptData = autopilot::describeCopies;
             lineage = autopilot::lineage;
         }
         features.add(new SpaceFeature(autopilotOn, keptData));
-        if (config.maintenance().backup().isEnabled()) {
-            features.add(new BackupFeature(config, adapters, lineage));
+        if (locations != null && backupsOn) {
+            features.add(new BackupFeature(config, adapters, locations, lineage));
         }
         return List.copyOf(features);
     }

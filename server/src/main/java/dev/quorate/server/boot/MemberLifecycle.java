@@ -128,7 +128,7 @@ final class MemberLifecycle implements FaultHandler {
     }
 
     void close() {
-        front.close();
+        parts.runIfOpen(() -> parts.own(front)); // the last part is closed first
         parts.close();
         ready.completeExceptionally(new BootException("the member was closed before it was ready"));
     }

@@ -255,9 +255,9 @@ record StoredMember(
         Position end = start.storedEnd();
         timeline.open(
                 identity().clusterId(), config.cluster().token(), config.peers().advertiseUrls(), end);
-        if (forcesAsEtcd() && content != null) {
+        if (forcesAsEtcd()) {
             Path data = config.storage().dataDir();
-            if (!start.bootstrap().isEmpty() && DataDir.hasAutopilotRecord(data)) {
+            if (content != null && !start.bootstrap().isEmpty() && DataDir.hasAutopilotRecord(data)) {
                 Lineage.Fork fork = new Lineage.Fork(
                         identity().clusterId(), survivorLog(content).commitIndex(), end);
                 Features.updateLineage(data, lineage -> timeline.fork(lineage, fork, lineage.clusterId()));

@@ -67,7 +67,10 @@ public interface MemberFeature extends AutoCloseable {
         return cause;
     }
 
-    /** Ends what {@link #start} has begun. Raft and the storage are still open, and must not be used afterwards. */
+    /**
+     * Ends what {@link #start} has begun, and may also come before it. Raft and the storage are still open, and must
+     * not be used afterwards.
+     */
     default void stop() throws Exception {}
 
     /** Releases what the constructor and {@link #prepare} have opened. The member has stopped by then. */

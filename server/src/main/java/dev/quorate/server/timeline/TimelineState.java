@@ -12,7 +12,7 @@ public sealed interface TimelineState permits Timeline, Ancestry {
     /** Returns the ancestry of a log that continues this one after an entry. */
     Ancestry forkAt(Position end);
 
-    /** Returns whether this is the timeline with an ID. */
+    /** Returns whether this is a timeline, and has the given ID. */
     default boolean is(TimelineId id) {
         return this instanceof Timeline timeline && timeline.id().equals(id);
     }

@@ -419,11 +419,11 @@ public final class ReceivedSnapshots implements AutoCloseable {
 
     /**
      * Verifies a received snapshot again, and {@linkplain StoreReplacement#install installs} it. Tables that this
-     * process has written for an empty store are not read again: their rows were verified on arrival, and no keys are
-     * at stake.
+     * process has written for an empty store are not verified again: their rows were checked on arrival, and the store
+     * has no keys to lose.
      *
-     * @param around runs the task that changes the store, once the snapshot is verified. It also gets the part of the
-     *     key index that is built already
+     * @param around is called after the verification, with the task that replaces the store and with the key index that
+     *     is built so far. It must run that task
      * @throws SnapshotException if it does not exist or is corrupt
      */
     public void install(
