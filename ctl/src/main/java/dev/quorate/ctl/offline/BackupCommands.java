@@ -42,7 +42,8 @@ final class BackupCommands {
                                 .description("""
                                     Restores the latest state, or that of --time or --rev, into a temporary directory.
 
-                                    With --endpoints, it also compares the hash of the keys with that of the cluster.\
+                                    With --endpoints, it also compares the hash of the keys with that of the cluster,
+                                    and fails if the log archive does not catch up with the cluster.\
                                     """)
                                 .flags(state)
                                 .flags(Flag.string(

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.offline;
 
+import dev.quorate.api.snapshot.ObjectStore.TransientException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -8,6 +9,7 @@ import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.server.backup.BackupTimelines;
+import dev.quorate.server.backup.RestoreContext;
 import dev.quorate.server.backup.RestorePoint;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.store.BackupStore;
@@ -18,15 +20,24 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One run of {@code backup fetch} or {@code backup verify}. */
 final class BackupRestore {
+    /** About five minutes of retries for one object. */
+    private static final int FAILURES_MAX = 32;
+
+    private static final long CATCH_UP_SECONDS_MIN = 60;
+    private static final long CATCH_UP_SECONDS_MAX = 900;
+
     private final Arguments arguments;
     private final Console console;
     private final @Nullable TimelineId timeline;
@@ -34,6 +45,7 @@ final class BackupRestore {
     private volatile boolean interrupted;
     private BackupFetch.@Nullable Step step;
     private Progress progress;
+    private int failuresMax = 3; // until the location has been listed, since its URL may be wrong
 
     private interface Work {
         void run(BackupTimelines timelines, RestorePoint point, Path scratch) throws IOException;
@@ -67,7 +79,7 @@ final class BackupRestore {
         if (Files.exists(file.toAbsolutePath(), LinkOption.NOFOLLOW_LINKS)) {
             throw new ExitException(ExitException.FAILED, "\"" + file + "\" exists already; name a new file");
         }
-        run(Objects.requireNonNull(file.toAbsolutePath().getParent()), (timelines, point, scratch) -> {
+        run(Objects.requireNonNull(file.toAbsolutePath().getParent()), List.of(), (timelines, point, scratch) -> {
             timelines.faults().forEach(this::warn);
             write(timelines, point, file, scratch);
             console.out().println("Snapshot saved at " + file);
@@ -81,7 +93,7 @@ final class BackupRestore {
         String usual = console.environment().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir"));
         Path parent = Path.of(arguments.isSet("temp-dir") ? arguments.text("temp-dir") : usual);
         LiveHash cluster = arguments.isSet("endpoints") ? new LiveHash(arguments, console) : null;
-        run(parent, (timelines, point, scratch) -> {
+        run(parent, cluster == null ? List.of() : cluster.peerUrls(), (timelines, point, scratch) -> {
             if (cluster != null && time == null) {
                 cluster.prefetch(
                         arguments.isSet("rev")
@@ -97,11 +109,63 @@ final class BackupRestore {
                     ? "not compared with the cluster, since --endpoints is not given"
                     : cluster.compare(
                             file, reached.revision(), end(timelines, point).revision());
-            console.out().println(result);
+            console.out().println(result).flush();
+            if (cluster != null && time == null && !arguments.isSet("rev")) {
+                awaitArchive(timelines, point.timelineId(), reached.revision(), cluster.revision());
+            }
         });
     }
 
-    private void run(Path parent, Work work) throws IOException {
+    /** Fails unless the archive reaches the revision that the cluster had when this command asked for its hash. */
+    private void awaitArchive(BackupTimelines timelines, TimelineId id, long restored, long wanted) throws IOException {
+        Duration pause = timelines.segmentPause(id).orElse(null);
+        if (restored >= wanted) {
+            return;
+        } else if (pause == null) {
+            warn("this timeline has no log archive, so only the next full backup will have the later writes");
+            return;
+        }
+        long seconds = Math.max(CATCH_UP_SECONDS_MIN, Math.min(CATCH_UP_SECONDS_MAX, 3 * pause.toSeconds()));
+        long deadline = console.timer().monotonicNanos() + TimeUnit.SECONDS.toNanos(seconds);
+        while (timelines.archivedRevision(id) < wanted) {
+            if (console.timer().monotonicNanos() - deadline >= 0) {
+                throw new ExitException(
+                        ExitException.FAILED,
+                        "the archive has not reached the cluster's revision " + wanted + " within " + seconds
+                                + " s: run \"quoratectl doctor\" to find out why");
+            }
+            sleep(Duration.ofSeconds(2));
+        }
+        console.out().println("the archive has caught up with revision " + wanted);
+    }
+
+    private void pause(TransientException cause, int failures) throws IOException {
+        if (failures > failuresMax) {
+            throw cause;
+        }
+        warn(FailureText.of(cause) + "; retrying");
+        sleep(RestoreContext.Patience.backoff(failures));
+    }
+
+    private void sleep(Duration pause) {
+        try {
+            console.timer().pause(pause.toNanos());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            interrupted = true;
+        }
+        if (interrupted) {
+            throw new ExitException(ExitException.INTERRUPTED, "interrupted");
+        }
+    }
+
+    private static void download(Runnable task) {
+        Thread thread = new Thread(task, "quoratectl-download");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void run(Path parent, List<String> peerUrls, Work work) throws IOException {
         if (!Files.isDirectory(parent)) {
             throw new ExitException(ExitException.FAILED, parent + " is not a directory");
         }
@@ -112,7 +176,9 @@ final class BackupRestore {
         }
         Failures.report("", "", () -> {
             try (BackupStore store = BackupCommands.open(arguments)) {
-                BackupTimelines timelines = new BackupTimelines(store);
+                BackupTimelines timelines =
+                        new BackupTimelines(store, new RestoreContext(this::pause, BackupRestore::download), peerUrls);
+                failuresMax = FAILURES_MAX;
                 RestorePoint point = choose(timelines);
                 timelines.others().forEach(this::warn); // they may have later writes
                 Path scratch = Files.createTempDirectory(parent, "quorate-fetch-");

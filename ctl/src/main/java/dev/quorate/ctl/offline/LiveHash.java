@@ -14,6 +14,7 @@ import dev.quorate.ctl.session.Session;
 import dev.quorate.server.offline.StoredKeys;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Compares a restored file with the running cluster. Only hashes with the same compact revision are comparable. */
@@ -25,6 +26,26 @@ final class LiveHash {
 
     LiveHash(Arguments arguments, Console console) {
         session = Session.of(arguments, console);
+    }
+
+    /** Returns the peer URLs of the cluster; none if it does not answer, which the comparison then reports. */
+    List<String> peerUrls() {
+        try (Client client = session.client()) {
+            return client
+                    .within(session.commandDeadline())
+                    .cluster(cluster -> cluster.memberList(false))
+                    .members()
+                    .stream()
+                    .flatMap(member -> member.peerUrls().stream())
+                    .toList();
+        } catch (EtcdException e) {
+            return List.of();
+        }
+    }
+
+    /** Returns the revision of the cluster when the hash was asked for. */
+    long revision() {
+        return clusterRevision;
     }
 
     /** Asks for the hash. Called before a long download too, since the cluster may compact meanwhile. */

@@ -6,12 +6,16 @@ import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.backup.BackupLocations;
-import dev.quorate.server.backup.BackupOwner;
 import dev.quorate.server.backup.ExistingBackups;
+import dev.quorate.server.backup.RestoreContext;
+import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.MemberConfig;
@@ -68,6 +72,7 @@ public final class AutopilotFeature implements MemberFeature {
         Path data = config.storage().dataDir();
         DataDir.resumeReplacement(data);
         host.checkV2Data();
+        Path spool = data.resolve("initial-snapshot.spool");
         RecoverFiles requests = new RecoverFiles(data, host.clock()::wallMillis);
         try (InstanceFolder folder =
                 new InstanceFolder(data, () -> DataDir.open(data, null)::close, new Storage(host), requests)) {
@@ -79,7 +84,8 @@ public final class AutopilotFeature implements MemberFeature {
                     new SecureRandom()::nextLong,
                     actions,
                     host.problems());
-            try (Autopilot starting = new Autopilot(config, ports, snapshotFiles(), host.waits()::setAwaited)) {
+            try (Autopilot starting =
+                    new Autopilot(config, ports, snapshotFiles(host, spool), host.waits()::setAwaited)) {
                 host.waits()
                         .setAwaited("the seeds "
                                 + String.join(", ", config.seeds().members().keySet()));
@@ -88,11 +94,24 @@ public final class AutopilotFeature implements MemberFeature {
                     await(wait, host.waits());
                 }
                 host.waits().setAwaited("");
+            } finally {
+                deleteSpool(spool);
             }
         }
     }
 
-    private static void await(Future<?> wait, StartWaits waits) {
+    private static void deleteSpool(Path spool) {
+        try {
+            DurableFiles.deleteTree(spool);
+        } catch (IOException e) {
+            Logs.of(AutopilotFeature.class)
+                    .atWarn()
+                    .addKeyValue("error", FailureText.of(e))
+                    .log("cannot delete the downloads of the restore");
+        }
+    }
+
+    static void await(Future<?> wait, StartWaits waits) {
         waits.await(() -> {
             try {
                 return Optional.ofNullable(wait.get());
@@ -105,13 +124,18 @@ public final class AutopilotFeature implements MemberFeature {
         });
     }
 
-    private Autopilot.SnapshotFiles snapshotFiles() {
+    private Autopilot.SnapshotFiles snapshotFiles(FeatureHost host, Path spool) {
+        deleteSpool(spool); // of a process that was killed
+        SeedPatience patience = new SeedPatience(host.waits());
+        host.problems().watch(patience::problems);
+        RestoreContext context =
+                new RestoreContext(patience, task -> host.threads().start("quorate-restore", task));
         BackupOwner owner = BackupOwner.ofSeeds(config);
         BackupStore backups = format == null ? null : locations.backups(format, 0, () -> 0);
         return new Autopilot.SnapshotFiles(
                 format,
                 () -> backups == null ? Optional.empty() : ExistingBackups.describe(backups, owner),
-                format == null ? null : locations.initialSnapshots(format),
+                format == null ? null : locations.initialSnapshots(format, context, host.clock(), spool),
                 locations.listingPause());
     }
 

@@ -26,13 +26,14 @@ import dev.quorate.server.app.LogReplay;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.backup.BackupCatalog;
-import dev.quorate.server.backup.BackupContent;
-import dev.quorate.server.backup.BackupOrigin;
-import dev.quorate.server.backup.BackupOwner;
 import dev.quorate.server.backup.InitialSnapshots;
-import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.backup.ProgressLog;
 import dev.quorate.server.backup.RestorePoint;
 import dev.quorate.server.backup.segment.LogMark;
+import dev.quorate.server.backup.state.BackupContent;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
 import dev.quorate.server.feature.Actions;
@@ -53,7 +54,6 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Carries out the repair that the record asks for, before Raft starts. Blocks.
@@ -64,7 +64,6 @@ import org.slf4j.spi.LoggingEventBuilder;
  */
 final class RepairSteps {
     private static final Logger LOG = Logs.of(RepairSteps.class);
-    private static final long PROGRESS_MILLIS = 5_000;
     private static final long BUMP_WITHOUT_CLOCK = 1_000_000_000;
 
     private final LocalInstance self;
@@ -73,7 +72,7 @@ final class RepairSteps {
     private final InstanceStore store;
     private final @Nullable SnapshotFormat format;
     private final @Nullable InitialSnapshots initial;
-    private long loggedNanos;
+    private final ProgressLog progress;
 
     RepairSteps(LocalInstance self, Steps steps, Autopilot.Ports ports, Autopilot.SnapshotFiles files) {
         this.self = self;
@@ -82,6 +81,7 @@ final class RepairSteps {
         this.format = files.format();
         this.initial = files.initial();
         store = ports.store();
+        progress = new ProgressLog(ports.clock());
     }
 
     /** Returns whether {@link #run} has work to do. A restore waits until the founders have confirmed the cluster. */
@@ -171,7 +171,6 @@ final class RepairSteps {
     private void restore() {
         Instance own = self.now();
         KnownSnapshot known = own.repair().file();
-        loggedNanos = ports.clock().monotonicNanos();
         LOG.atInfo().addKeyValue("path", known.path()).log("restoring the initial snapshot");
         long index = own.members().size(); // as if the log had one entry for each founder
         store.timeline().set(known.restoredAncestry());
@@ -208,12 +207,12 @@ final class RepairSteps {
                 : point.open(
                         Objects.requireNonNull(format),
                         download,
-                        bytes -> logProgress("downloaded-bytes", bytes, "file-bytes", 0))) {
+                        bytes -> progress.report("reading the backup", "bytes", bytes, 0))) {
             StoreReplacement.install(
                     engine,
                     new SnapshotMark(index, 1, ConfState.EMPTY),
                     file,
-                    bytes -> logProgress("written-bytes", bytes, "file-bytes", file.sizeBytes()));
+                    bytes -> progress.report("loading the backup", "bytes", bytes, file.sizeBytes()));
         } finally {
             if (point != null) {
                 deleteDownload(download);
@@ -223,13 +222,14 @@ final class RepairSteps {
             logRestored(point.start(), 0);
         } else if (point != null) {
             long total = point.entriesMax();
+            progress.report("building the key index", "bytes", engine.sizeInUse(), 0);
             try (LogReplay log =
                     new LogReplay(engine, self.config(), LogReplay.environment(ports.clock(), ports.timer()))) {
                 LogMark reached = point.replay(entries -> {
-                    logProgress(
-                            "replayed-entries",
-                            entries.get(0).index() - point.start().index(),
+                    progress.report(
+                            "replaying the log",
                             "entries",
+                            entries.get(0).index() - point.start().index(),
                             total);
                     // The applied index of a store never decreases, and the new log begins at this one.
                     return log.applyAndCompact(entries.stream()
@@ -278,14 +278,6 @@ final class RepairSteps {
         }
         throw new AutopilotException("the seeds have chosen the snapshot " + known.path()
                 + ": put it back. To choose again, stop all seeds and move their data dirs away. Cause: " + cause);
-    }
-
-    private void logProgress(String unit, long done, String totalUnit, long total) {
-        if (ports.clock().monotonicNanos() - loggedNanos >= TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS)) {
-            loggedNanos = ports.clock().monotonicNanos();
-            LoggingEventBuilder line = LOG.atInfo().addKeyValue(unit, done);
-            (total == 0 ? line : line.addKeyValue(totalUnit, total)).log("restoring the initial snapshot");
-        }
     }
 
     private void apply(StorageEngine engine, SurvivorLog log, long afterIndex, long lastIndex) {

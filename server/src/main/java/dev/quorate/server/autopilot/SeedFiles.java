@@ -6,6 +6,7 @@ import dev.quorate.server.autopilot.decision.BootstrapDecision.KnownData;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.backup.InitialSnapshots;
+import dev.quorate.server.backup.state.TimelineSelection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,11 @@ final class SeedFiles {
 
     boolean hasFormat() {
         return files.format() != null;
+    }
+
+    TimelineSelection selection() {
+        InitialSnapshots initial = files.initial();
+        return initial == null ? TimelineSelection.NONE : initial.selection();
     }
 
     /** Returns the result of the last {@link #read}. Thread-safe. */

@@ -22,7 +22,7 @@ import dev.quorate.server.autopilot.state.Obstacle;
 import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
-import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.timeline.Position;
 import java.nio.file.Path;
@@ -300,6 +300,12 @@ final class Sentences {
         };
         return "an operator, since " + reason + ": " + own.instance().name() + " " + describe(own)
                 + (survey.answers().isEmpty() ? "" : "; " + describe(survey));
+    }
+
+    static String remedy(BootstrapDecision bootstrap) {
+        return bootstrap.choices().isEmpty()
+                ? KEEP_OR_GIVE_UP
+                : "Restart all seeds with one of these settings, which delete nothing. " + bootstrap.choices();
     }
 
     static String missingSnapshot(KnownSnapshot file) {

@@ -16,8 +16,8 @@ import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.autopilot.state.Obstacle;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
-import dev.quorate.server.backup.BackupOwner;
-import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.node.SurvivorLog;
 import dev.quorate.server.timeline.Position;
@@ -303,7 +303,7 @@ final class Startup implements AutoCloseable {
         if (self.isSeed()) {
             seeds.put(self.config().name(), withKnownData(state()));
         }
-        return BootstrapDecision.of(seeds, BackupOwner.ofSeeds(self.config()));
+        return BootstrapDecision.of(seeds, BackupOwner.ofSeeds(self.config()), files.selection());
     }
 
     private void beginRecovery(Trigger trigger) {
@@ -336,7 +336,7 @@ final class Startup implements AutoCloseable {
             BootstrapDecision.wrongPath(own.obstacle(), survey).ifPresent(file -> {
                 throw new AutopilotException(Sentences.missingSnapshot(file));
             });
-            notices.waitFor(Sentences.operatorForBootstrap(bootstrap, own, survey), Sentences.KEEP_OR_GIVE_UP);
+            notices.waitFor(Sentences.operatorForBootstrap(bootstrap, own, survey), Sentences.remedy(bootstrap));
         } else if (recovery == null && (hasListened() || !allEmpty)) {
             boolean founds = self.now().stage() != Stage.REJOINING
                     && survey.instances().noneMatch(seed -> seed.stage() == Stage.MEMBER);

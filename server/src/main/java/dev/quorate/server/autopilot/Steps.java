@@ -15,7 +15,7 @@ import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.autopilot.state.Repair.Step;
 import dev.quorate.server.autopilot.state.Survey;
-import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.feature.Actions;
 import dev.quorate.server.node.SurvivorLog;

@@ -1,10 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.backup;
 
-import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.api.bytes.MalformedProtoException;
+import dev.quorate.api.snapshot.ObjectStore.TransientException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
+import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.LogReader.Slice;
+import dev.quorate.schema.AuthCommand;
+import dev.quorate.schema.Command;
+import dev.quorate.schema.Commands;
 import dev.quorate.server.backup.ArchiveState.Chain;
 import dev.quorate.server.backup.ArchiveState.End;
 import dev.quorate.server.backup.BackupCatalog.Entry;
@@ -13,12 +18,15 @@ import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.LogSource;
 import dev.quorate.server.backup.segment.Segment;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -28,6 +36,16 @@ import org.slf4j.Logger;
 record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource source) {
     private static final Logger LOG = Logs.of(ArchiveCheck.class);
     private static final long SEGMENT_BYTES_MAX = 4 << 20;
+    private static final int SCANNED_ENTRIES_MAX = 1000;
+    private static final Set<Class<?>> BOOKKEEPING = Set.of(
+            Command.ClusterVersionSet.class,
+            Command.ClusterMemberAttrSet.class,
+            Command.DowngradeInfoSet.class,
+            Command.Alarm.class,
+            Command.Compaction.class,
+            Command.LeaseCheckpoint.class,
+            Command.Authenticate.class,
+            AuthCommand.Query.class);
 
     /** Where the archive continues, and whether a restore can get there. */
     record Found(End end, Chain chain) {}
@@ -58,7 +76,9 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
                 mark = last.lastMark();
             }
             catalog.store.get(base.name()).close(); // fails if this member cannot decrypt the backup
-        } catch (IOException | SnapshotException e) {
+        } catch (TransientException e) {
+            throw e; // a full backup would displace an older one for nothing
+        } catch (IOException e) {
             state = Chain.BROKEN;
             LOG.atWarn().addKeyValue("error", FailureText.of(e)).log("cannot read the archive; writing a full backup");
         }
@@ -73,6 +93,59 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
         End end = new End(timeline, link.index(), link.hash(), mark);
         return Optional.of(
                 new Found(log.isEmpty() && bases.size() > 1 ? endBefore(end, bases.get(1), current) : end, state));
+    }
+
+    /**
+     * Returns whether the location shows that a timeline may be outdated, or shared with a copy of this cluster. Only
+     * the agreement of the members can then decide.
+     */
+    boolean isInDoubt(Timeline timeline, List<Entry> backups) throws IOException {
+        return BackupCatalog.lastSerial(backups, timeline) > timeline.serial()
+                || Stream.concat(BackupCatalog.records(backups).stream(), catalog.timelineRecords().stream())
+                        .flatMap(record -> Stream.ofNullable(record.origin()))
+                        .anyMatch(origin -> origin.timeline().ancestry().descendsFrom(timeline.id())
+                                && origin.owner().matches(cluster.owner()));
+    }
+
+    /**
+     * Returns a state for the {@link BackupLag}: the given one, or the applied one if no client has written since.
+     *
+     * @param restorable the latest state of the timeline that a location has
+     */
+    LogMark forLag(Timeline timeline, Optional<LogMark> restorable) {
+        LogMark applied = source.mark();
+        LogMark state = restorable.orElse(new LogMark(0, 0, timeline.ancestry().beganMillis()));
+        return applied.index() >= state.index() && !hasWrite(state.index(), applied.index()) ? applied : state;
+    }
+
+    /**
+     * Returns whether a client may have written between two entries.
+     *
+     * @param after 0 to ask for all entries that the WAL has
+     */
+    boolean hasWrite(long after, long last) {
+        for (long index = last; index > after; index--) {
+            Slice entry =
+                    last - index < SCANNED_ENTRIES_MAX ? read(index, index).orElse(null) : null;
+            if (entry == null) {
+                return after > 0 || index == last || last - index >= SCANNED_ENTRIES_MAX;
+            } else if (isWrite(entry.entries().get(0))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The other entries change nothing that a restore has to bring back. */
+    private static boolean isWrite(dev.quorate.raft.spi.Entry entry) {
+        if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
+            return false;
+        }
+        try {
+            return !BOOKKEEPING.contains(Commands.decode(entry.data()).command().getClass());
+        } catch (MalformedProtoException e) {
+            return true;
+        }
     }
 
     /** Returns an archive that begins at the last applied entry, and so needs a full backup. */

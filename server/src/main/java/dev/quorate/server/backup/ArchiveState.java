@@ -20,6 +20,8 @@ final class ArchiveState {
     enum Chain {
         /** The leader has not read the location yet. */
         UNREAD,
+        /** The leader has read it, and must first agree with its peers on the timeline. */
+        DEFERRED,
         /** Segments are written, but they continue no full backup. */
         BROKEN,
         /** The location has a full backup, and all entries from there to the end. */
@@ -34,59 +36,62 @@ final class ArchiveState {
      */
     record End(TimelineId timeline, long index, long hash, LogMark mark) {}
 
-    /** A mark with its monotonic time, since the wall clock may be set back. */
-    private record Noted(LogMark mark, long nanos) {}
-
-    private final List<Noted> marks = new ArrayList<>(); // of the entries that are not archived yet
+    private final List<LogMark> marks = new ArrayList<>(); // of the entries that are not archived yet
     private boolean leading;
     private Chain chain = Chain.UNREAD;
-    private @Nullable End end; // null while the chain is UNREAD
-    private long brokenNanos; // since when the chain is not COMPLETE
+    private @Nullable End end; // null until the chain is BROKEN or COMPLETE
+    private boolean recorded; // whether the location is known to have the record of the timeline
 
     /** Notes whether this member leads. Returns whether it has led until now. */
-    synchronized boolean setLeading(boolean leader, long nowNanos) {
+    synchronized boolean setLeading(boolean leader) {
         boolean led = leading;
         if (leader && !led) {
             chain = Chain.UNREAD;
             end = null;
-            brokenNanos = nowNanos;
             marks.clear();
         }
         leading = leader;
         return led;
     }
 
-    synchronized boolean isLeading() {
-        return leading;
-    }
-
-    synchronized boolean isComplete() {
-        return chain == Chain.COMPLETE;
+    synchronized Chain chain() {
+        return chain;
     }
 
     synchronized @Nullable End end() {
         return end;
     }
 
-    /**
-     * Returns the age of the oldest write that cannot be restored; 0 if there is none, or this member does not lead.
-     */
-    synchronized long lagNanos(long nowNanos) {
-        return leading ? nowNanos - oldestNanos(nowNanos) : 0;
+    synchronized long expectedIndex(TimelineId timeline) {
+        return chain == Chain.COMPLETE && end != null && end.timeline.equals(timeline) ? end.index : 0;
     }
 
-    private long oldestNanos(long nowNanos) {
-        return !isComplete() ? brokenNanos : marks.isEmpty() ? nowNanos : marks.get(0).nanos;
+    synchronized boolean isRecorded() {
+        return recorded;
+    }
+
+    synchronized void setRecorded() {
+        recorded = true;
+    }
+
+    /** Returns whether an upload has something to do. */
+    synchronized boolean hasWork() {
+        return switch (chain) {
+            case UNREAD -> true;
+            case DEFERRED -> false;
+            case BROKEN -> !marks.isEmpty() || !recorded;
+            case COMPLETE -> !marks.isEmpty();
+        };
     }
 
     /** Notes the last applied entry. */
-    synchronized void add(LogMark mark, long nowNanos) {
+    synchronized void add(LogMark mark) {
         long known = !marks.isEmpty() ? lastIndex() : end == null ? -1 : end.mark.index();
         if (mark.index() > known && (end == null || mark.index() >= end.index)) {
-            marks.add(new Noted(mark, nowNanos));
+            marks.add(mark);
         }
         if (marks.size() > MARKS_MAX) { // during an outage, the times become less precise
-            List<Noted> half = IntStream.rangeClosed(0, MARKS_MAX / 2)
+            List<LogMark> half = IntStream.rangeClosed(0, MARKS_MAX / 2)
                     .mapToObj(i -> marks.get(2 * i))
                     .toList();
             marks.clear();
@@ -96,37 +101,50 @@ final class ArchiveState {
 
     /** Returns the index of the last mark that is not archived; 0 if there is none. */
     synchronized long lastIndex() {
-        return marks.isEmpty() ? 0 : marks.get(marks.size() - 1).mark.index();
+        return marks.isEmpty() ? 0 : marks.get(marks.size() - 1).index();
     }
 
     synchronized List<LogMark> marksUpTo(long index) {
-        return marks.stream()
-                .map(Noted::mark)
-                .filter(mark -> mark.index() <= index)
-                .toList();
+        return marks.stream().filter(mark -> mark.index() <= index).toList();
     }
 
     /** Sets the end of the archive to what the leader has found in the location. */
-    synchronized void continueAt(End next, Chain found, long nowNanos) {
-        if (leading) {
-            brokenNanos = oldestNanos(nowNanos);
-            if (end != null && end.timeline.equals(next.timeline) && end.mark.index() > next.index) {
-                marks.add(0, new Noted(end.mark, brokenNanos)); // the location lacks entries up to that mark
-            }
-            chain = found;
-            moveTo(next);
+    synchronized void continueAt(End next, Chain found) {
+        if (end != null && end.timeline.equals(next.timeline) && end.mark.index() > next.index) {
+            marks.add(0, end.mark); // the location lacks entries up to that mark
+        }
+        chain = found;
+        recorded = false;
+        moveTo(next);
+    }
+
+    /**
+     * Ends the state {@code UNREAD}, unless the agreement on the timeline has done so meanwhile.
+     *
+     * @param next the end of a complete archive; null to wait for that agreement
+     */
+    synchronized void continueAtOnce(@Nullable End next) {
+        if (chain == Chain.UNREAD && next != null) {
+            continueAt(next, Chain.COMPLETE);
+        } else if (chain == Chain.UNREAD) {
+            chain = Chain.DEFERRED;
         }
     }
 
-    /** Notes an uploaded segment, unless the archive has been continued at another entry meanwhile. */
-    synchronized void uploaded(End from, End next) {
+    /**
+     * Notes an uploaded segment, unless the archive has been continued at another entry meanwhile. Returns whether a
+     * restore can get to its end.
+     */
+    synchronized boolean uploaded(End from, End next) {
         if (end != null && end.timeline.equals(from.timeline) && end.index >= from.index && end.index < next.index) {
             moveTo(next);
+            return chain == Chain.COMPLETE;
         }
+        return false;
     }
 
     private void moveTo(End next) {
         end = next;
-        marks.removeIf(noted -> noted.mark.index() <= next.index);
+        marks.removeIf(mark -> mark.index() <= next.index);
     }
 }

@@ -2,6 +2,7 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.inbound.SnapshotStream;
+import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.io.TimelineExchange;
 

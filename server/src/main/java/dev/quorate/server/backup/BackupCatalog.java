@@ -5,21 +5,27 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.Checksums;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.snapshot.ObjectStore.Item;
-import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.api.snapshot.ObjectStore.UnreadableException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
-import dev.quorate.server.backup.KnownSnapshot.Kind;
 import dev.quorate.server.backup.segment.LogLink;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.Segment;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.state.BackupContent;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.backup.state.KnownSnapshot.Kind;
 import dev.quorate.server.backup.store.BackupFolder;
 import dev.quorate.server.backup.store.BackupName;
 import dev.quorate.server.backup.store.BackupStore;
-import dev.quorate.server.backup.store.BackupStore.UnreadableException;
+import dev.quorate.server.backup.store.BackupStore.DamagedException;
+import dev.quorate.server.timeline.Ancestry;
 import dev.quorate.server.timeline.SeenBackups;
+import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import dev.quorate.server.timeline.TimelineState;
 import java.io.IOException;
@@ -27,13 +33,15 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +51,9 @@ import org.jspecify.annotations.Nullable;
 public final class BackupCatalog {
 
     final BackupStore store;
+    final RestoreContext context;
+    /** The records of the last listing, by their objects. So a periodic check reads only names. */
+    private final Map<Item, Entry> cache = new ConcurrentHashMap<>();
 
     /**
      * A backup in a listing.
@@ -63,9 +74,7 @@ public final class BackupCatalog {
         /** Returns the state of this backup with the log up to its tip. It must have a record. */
         KnownSnapshot latest() {
             KnownSnapshot own = Objects.requireNonNull(known);
-            return tip == null
-                    ? own
-                    : new KnownSnapshot(own.path(), own.kind(), own.content().continuedTo(tip), own.origin());
+            return tip == null ? own : own.continuedTo(tip);
         }
 
         /** Returns the timeline of this backup, which must have a record. */
@@ -123,6 +132,11 @@ public final class BackupCatalog {
     }
 
     public BackupCatalog(BackupStore store) {
+        this(store, RestoreContext.DIRECT);
+    }
+
+    BackupCatalog(BackupStore store, RestoreContext context) {
+        this.context = context;
         this.store = store;
     }
 
@@ -143,11 +157,25 @@ public final class BackupCatalog {
         return backups;
     }
 
+    /** Like {@link #list}, but reads each record again. A deletion must not rely on one that is damaged by now. */
+    List<Entry> listAfresh() throws IOException {
+        cache.clear();
+        return list();
+    }
+
+    private Map<String, Item> items() throws IOException {
+        Map<String, Item> items = new TreeMap<>();
+        context.retry(store::list).forEach(item -> items.put(item.name(), item));
+        cache.keySet().removeIf(record -> !record.equals(items.get(record.name())));
+        return items;
+    }
+
     List<Entry> listWithoutLog() throws IOException {
         List<Entry> backups = new ArrayList<>();
-        for (Item item : store.list()) {
+        Map<String, Item> items = items();
+        for (Item item : items.values()) {
             if (BackupName.millisOf(item.name()) >= 0) {
-                backups.add(entry(item));
+                backups.add(entry(item, items.get(BackupName.recordOf(item.name()))));
             }
         }
         backups.sort(Comparator.comparing(Entry::name).reversed());
@@ -160,14 +188,70 @@ public final class BackupCatalog {
     }
 
     private List<Entry> missing() throws IOException {
-        Set<String> names = store.list().stream().map(Item::name).collect(Collectors.toCollection(TreeSet::new));
+        Map<String, Item> items = items();
         List<Entry> missing = new ArrayList<>();
-        for (String name : names) {
-            if (!names.contains(BackupName.withoutRecord(name))) {
-                missing.add(entry(new Item(BackupName.withoutRecord(name), 0, 0)));
+        for (Item item : items.values()) {
+            if (!items.containsKey(BackupName.withoutRecord(item.name()))) {
+                missing.add(entry(new Item(BackupName.withoutRecord(item.name()), 0, 0), item));
             }
         }
         return missing;
+    }
+
+    /** Returns the readable records of timelines. */
+    List<KnownSnapshot> timelineRecords() throws IOException {
+        List<Entry> records = new ArrayList<>();
+        for (Item item : items().values()) {
+            if (BackupName.timelineOf(item.name()) != null) {
+                records.add(entry(item, item));
+            }
+        }
+        return records(records);
+    }
+
+    /**
+     * Returns the last state of each timeline that has a record or segments, but no backup that they could continue.
+     */
+    List<KnownSnapshot> withoutBackup(List<Entry> backups) throws IOException {
+        Map<TimelineId, KnownSnapshot> found = new LinkedHashMap<>();
+        timelineRecords().forEach(record -> found.put(record.timelineId(), record));
+        for (String name = nextInArchive(""); !name.isEmpty(); ) {
+            SegmentName segment = SegmentName.parse(name);
+            if (segment != null) {
+                BackupOrigin unknown = new BackupOrigin(
+                        new Timeline(segment.timeline(), 0, Ancestry.NONE),
+                        BackupOwner.UNKNOWN,
+                        segment.millis(),
+                        false);
+                found.putIfAbsent(segment.timeline(), new KnownSnapshot("", Kind.LOG, BackupContent.NONE, unknown));
+            }
+            name = nextInArchive(segment == null ? name : SegmentName.prefix(segment.timeline()) + "~");
+        }
+        List<KnownSnapshot> logs = new ArrayList<>();
+        for (KnownSnapshot start : found.values()) {
+            if (basesOf(backups, start.timelineId()).isEmpty()) {
+                KnownSnapshot last = log(start.timelineId(), start.position().index()).stream()
+                        .reduce((one, later) -> later)
+                        .map(start::continuedTo)
+                        .orElse(start);
+                logs.add(last.at(store.locate(SegmentName.prefix(start.timelineId())), Kind.LOG));
+            }
+        }
+        return logs;
+    }
+
+    private String nextInArchive(String after) throws IOException {
+        return context.retry(() -> store.nextInArchive(after)).orElse("");
+    }
+
+    /** Returns whether a timeline has a record that can be read. */
+    boolean hasRecord(TimelineId timeline) throws IOException {
+        return entry(new Item(BackupName.recordOf(timeline), 0, 0), null).known != null;
+    }
+
+    void addTimelineRecord(BackupContent content, BackupOrigin origin) throws IOException {
+        KnownSnapshot record = new KnownSnapshot("", Kind.LOG, content, origin);
+        store.putRecord(BackupName.recordOf(record.timelineId()), Checksums.append(record.encode()));
     }
 
     static List<KnownSnapshot> records(List<Entry> entries) {
@@ -177,15 +261,14 @@ public final class BackupCatalog {
                 .toList();
     }
 
-    /** Summarizes a listing, for a timeline that begins now. */
-    static SeenBackups summary(List<Entry> backups) {
+    /** Summarizes the latest states of a location, the latest first, for a timeline that begins now. */
+    static SeenBackups summary(List<KnownSnapshot> states) {
         SeenBackups all = SeenBackups.NONE;
-        for (int i = backups.size() - 1; i >= 0; i--) { // the oldest first
-            Entry backup = backups.get(i);
-            BackupOrigin origin = backup.origin();
+        for (int i = states.size() - 1; i >= 0; i--) {
+            KnownSnapshot state = states.get(i);
+            BackupOrigin origin = state.origin();
             if (origin != null) {
-                all = all.plus(new SeenBackups(
-                        Map.of(backup.timelineId(), backup.latest().position()), origin.millis()));
+                all = all.plus(new SeenBackups(Map.of(state.timelineId(), state.position()), origin.millis()));
             }
         }
         return all;
@@ -219,40 +302,65 @@ public final class BackupCatalog {
         return segments(SegmentName.prefix(timeline), SegmentName.before(timeline, index + 1));
     }
 
+    /** Returns the last state that the latest backup of a timeline and the names of its segments reach. */
+    Optional<LogMark> restorable(TimelineId timeline, List<Entry> backups) throws IOException {
+        Entry base = basesOf(backups, timeline).stream().findFirst().orElse(null);
+        return base == null
+                ? Optional.empty()
+                : Optional.of(
+                        SegmentName.reach(base.mark(), SegmentName.chain(log(timeline, base.index()), base.index())));
+    }
+
     List<SegmentName> wholeLog() throws IOException {
         return segments(SegmentName.FOLDER, "");
     }
 
     private List<SegmentName> segments(String prefix, String after) throws IOException {
-        return store.listArchive(prefix, after).stream()
+        return context.retry(() -> store.listArchive(prefix, after)).stream()
                 .map(SegmentName::parse)
                 .filter(Objects::nonNull)
                 .toList();
     }
 
-    /** Throws {@link SnapshotException} unless the segment is intact, and has what its name says. */
+    /** Throws {@link DamagedException} unless the segment is intact, and has what its name says. */
     Segment read(SegmentName name) throws IOException {
+        return context.retry(() -> readOnce(name));
+    }
+
+    Segment readOnce(SegmentName name) throws IOException {
         try (InputStream in = store.get(name.text())) {
             Segment segment = Segment.decode(Checksums.strip(in.readAllBytes()));
             if (!name.text().startsWith(segment.name())) {
-                throw new SnapshotException("it has the content of " + segment.name(), null);
+                throw new DamagedException("it has the content of " + segment.name());
             }
             return segment;
         } catch (MalformedProtoException e) {
-            throw new SnapshotException(FailureText.of(e), e);
+            throw new DamagedException(FailureText.of(e));
         }
     }
 
-    private Entry entry(Item item) throws IOException {
+    /** @param listed the object of the record, if a listing has it */
+    private Entry entry(Item item, @Nullable Item listed) throws IOException {
+        Entry read = listed == null ? null : cache.get(listed);
+        if (read == null) {
+            read = readRecord(item);
+            if (listed != null && !read.lacksRecord()) {
+                cache.put(listed, read);
+            }
+        }
+        return new Entry(item, read.known, read.error);
+    }
+
+    private Entry readRecord(Item item) throws IOException {
+        String name = BackupName.timelineOf(item.name()) != null ? item.name() : BackupName.recordOf(item.name());
         try {
-            KnownSnapshot known = store.getRecord(item.name())
+            KnownSnapshot known = context.retry(() -> store.getRecord(name))
                     .map(record ->
                             KnownSnapshot.decode(Checksums.strip(record)).at(store.locate(item.name()), Kind.BACKUP))
                     .orElse(null);
             return new Entry(item, known, "");
         } catch (UnreadableException | MalformedProtoException e) {
-            String record = store.locate(BackupName.recordOf(item.name()));
-            return new Entry(item, null, "cannot read its record " + record + ": " + FailureText.of(e));
+            return new Entry(item, null, "cannot read its record " + store.locate(name) + ": " + FailureText.of(e));
         }
     }
 
@@ -265,7 +373,7 @@ public final class BackupCatalog {
 
     KnownSnapshot addRecord(String name, BackupContent content, BackupOrigin origin) throws IOException {
         KnownSnapshot known = new KnownSnapshot("", Kind.BACKUP, content, origin);
-        store.putRecord(name, Checksums.append(known.encode()));
+        store.putRecord(BackupName.recordOf(name), Checksums.append(known.encode()));
         return known.at(store.locate(name), Kind.PROTECTED);
     }
 
@@ -279,8 +387,11 @@ public final class BackupCatalog {
     }
 
     /** Throws unless a backup is intact, and is the file that its record describes. */
-    void verify(Entry backup) throws IOException {
-        store.verify(backup.name(), backup.checksum());
+    void verify(Entry backup, LongConsumer progress) throws IOException {
+        context.retry(() -> {
+            store.verify(backup.name(), backup.checksum(), progress);
+            return backup;
+        });
     }
 
     /** Deletes the record last: a backup without one could look like that of another cluster. */
@@ -291,7 +402,7 @@ public final class BackupCatalog {
 
     /** A record may be stored although its upload has failed, and another leader may then rely on that backup. */
     void deleteUnlessRecorded(String name) throws IOException {
-        if (entry(new Item(name, 0, 0)).known == null) {
+        if (entry(new Item(name, 0, 0), null).known == null) {
             delete(name);
         }
     }
@@ -311,7 +422,7 @@ public final class BackupCatalog {
         Path real = path.toRealPath();
         String name = String.valueOf(real.getFileName());
         BackupCatalog catalog = beside(real, format);
-        Entry entry = catalog.entry(new Item(name, 0, 0));
+        Entry entry = catalog.entry(new Item(name, 0, 0), null);
         if (entry.lacksRecord()
                 || (entry.known != null && entry.checksum().equals(catalog.store.checksumOf(name, file)))) {
             return entry.known;

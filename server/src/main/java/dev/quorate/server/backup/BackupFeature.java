@@ -11,6 +11,7 @@ import dev.quorate.server.app.Member;
 import dev.quorate.server.apply.Applier;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.LogSource;
+import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.feature.FeatureHost;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -163,7 +165,9 @@ public final class BackupFeature implements MemberFeature {
 
         @Override
         public LogReader reader() {
-            return log.join().reader().orElseThrow();
+            return Optional.ofNullable(log.getNow(null))
+                    .flatMap(RaftLog::reader)
+                    .orElse(LogSource.NO_ENTRIES);
         }
 
         @Override

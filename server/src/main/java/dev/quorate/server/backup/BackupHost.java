@@ -24,6 +24,12 @@ record BackupHost(
     /** Returns the retention as of now. */
     BackupRetention retention() {
         return new BackupRetention(
-                config.retention(), exchange.held(), cluster.owner(), clock.wallMillis(), cluster.lineage());
+                config.retention(),
+                (int) Math.min(Integer.MAX_VALUE, 3L * config.retention()),
+                config.interval(),
+                exchange.held(),
+                cluster.owner(),
+                clock.wallMillis(),
+                cluster.lineage());
     }
 }

@@ -2,10 +2,15 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.platform.Clock;
 import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.TimelineSelection;
 import dev.quorate.server.backup.store.BackupBucket;
 import dev.quorate.server.backup.store.BackupFolder;
 import dev.quorate.server.backup.store.BackupStore;
+import dev.quorate.server.config.AutopilotConfig;
+import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.InvalidSettingException;
 import dev.quorate.server.config.MemberConfig;
 import java.nio.file.Path;
@@ -23,12 +28,19 @@ public final class BackupLocations implements AutoCloseable {
     private final MemberConfig config;
     private final @Nullable BackupBucket backups;
     private final @Nullable BackupBucket initial;
+    private final TimelineSelection selection;
 
     /** Checks URLs and keys, without the network. Throws {@link InvalidSettingException}. */
     public BackupLocations(MemberConfig config, Adapters adapters) {
         this.config = config;
         backups = open("backup-url", config.maintenance().backup().url(), adapters);
-        initial = open("initial-snapshot", config.cluster().autopilot().initialUrl(), adapters);
+        AutopilotConfig autopilot = config.cluster().autopilot();
+        selection = TimelineSelection.parse(autopilot
+                .initialUrl()
+                .or(() -> autopilot.initialSnapshot().map(Path::toString))
+                .orElse(""));
+        autopilot.initialUrl().ifPresent(url -> ConfigRules.checkBucket("--initial-snapshot", selection.location()));
+        initial = open("initial-snapshot", autopilot.initialUrl().map(url -> selection.location()), adapters);
     }
 
     private @Nullable BackupBucket open(String flag, Optional<String> url, Adapters adapters) {
@@ -48,15 +60,24 @@ public final class BackupLocations implements AutoCloseable {
                 : new BackupFolder(folder.toAbsolutePath().normalize(), format, memberId, reserveBytes);
     }
 
-    /** Returns the reader of {@code initial-snapshot}; null without that setting. */
-    public @Nullable InitialSnapshots initialSnapshots(SnapshotFormat format) {
+    /**
+     * Returns the reader of {@code initial-snapshot}; null without that setting.
+     *
+     * @param spool see {@link BackupStore#keepingDownloads}
+     */
+    public @Nullable InitialSnapshots initialSnapshots(
+            SnapshotFormat format, RestoreContext context, Clock clock, Path spool) {
         BackupStore own = backups(format, 0, () -> 0);
-        BackupOwner seeds = BackupOwner.ofSeeds(config);
-        Path path = config.cluster().autopilot().initialSnapshot().orElse(null);
+        var search = new InitialSnapshots.Search(
+                format, BackupOwner.ofSeeds(config), selection, context, new ProgressLog(clock));
         if (initial != null) {
-            return new InitialSnapshots(initial, own, format, seeds);
+            return new InitialSnapshots(null, initial.keepingDownloads(spool), own, search);
         }
-        return path == null ? null : new InitialSnapshots(path, own, format, seeds);
+        return config.cluster()
+                .autopilot()
+                .initialSnapshot()
+                .map(path -> new InitialSnapshots(path.getFileSystem().getPath(selection.location()), own, search))
+                .orElse(null);
     }
 
     /** Returns how long a seed waits before it lists the locations again. */

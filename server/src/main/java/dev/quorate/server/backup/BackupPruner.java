@@ -2,13 +2,16 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.snapshot.ObjectStore.Item;
-import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.BackupRetention.Plan;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.state.BackupContent;
+import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.backup.store.BackupName;
+import dev.quorate.server.backup.store.BackupStore.DamagedException;
 import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /** Carries out the {@link BackupRetention}, and reports the backups that stay. Blocks. Not thread-safe. */
@@ -66,8 +70,44 @@ final class BackupPruner {
                 .toList()) {
             segments.addAll(retention.expired(catalog.log(timeline, 0), remaining));
         }
+        if (!plan.early().isEmpty()) {
+            LOG.atWarn()
+                    .addKeyValue("paths", names(plan.early()))
+                    .log("deleting recent backups, since restores or repairs have written too many, or space is short;"
+                            + " their moments can no longer be restored");
+        }
         delete(segments, plan.expired(), retention);
+        deleteEndedTimelines(retention, remaining);
         return plan;
+    }
+
+    /** Deletes the record of each ancestor that has no backup left, with the segments that this timeline inherits. */
+    private void deleteEndedTimelines(BackupRetention retention, List<Entry> remaining) throws IOException {
+        if (refused
+                || remaining.stream().anyMatch(backup -> !backup.error().isEmpty())
+                || remaining.stream().noneMatch(backup -> backup.isBase() && retention.isOfTimeline(backup))) {
+            return;
+        }
+        for (KnownSnapshot record : catalog.timelineRecords()) {
+            TimelineId id = record.timelineId();
+            if (retention.isOfLog(record) && remaining.stream().noneMatch(backup -> backup.isOf(id))) {
+                List<SegmentName> log = catalog.log(id, 0);
+                if (retention.expired(log, remaining).size() == log.size()) {
+                    deleteAll(Stream.concat(log.stream().map(SegmentName::text), Stream.of(BackupName.recordOf(id)))
+                            .toList());
+                }
+            }
+        }
+    }
+
+    private void deleteAll(List<String> names) {
+        try {
+            for (String name : names) {
+                catalog.store.delete(name);
+            }
+        } catch (IOException e) {
+            LOG.atWarn().addKeyValue("error", FailureText.of(e)).log("cannot delete the log of an earlier timeline");
+        }
     }
 
     /** Deletes the oldest segments up to a full backup, which the latest state does not need. Returns false if none. */
@@ -95,8 +135,8 @@ final class BackupPruner {
 
     private void requireIntact(Entry latest) throws IOException {
         try {
-            catalog.verify(latest);
-        } catch (SnapshotException e) {
+            catalog.verify(latest, bytes -> {});
+        } catch (DamagedException e) {
             throw new IOException("no old backup is deleted, since " + names(List.of(latest)) + " is corrupt: "
                     + FailureText.of(e) + ". Move it away");
         }

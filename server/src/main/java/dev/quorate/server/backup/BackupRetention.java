@@ -3,17 +3,23 @@ package dev.quorate.server.backup;
 
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.backup.store.BackupName;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.TimelineId;
 import dev.quorate.server.timeline.TimelineState;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -30,18 +36,35 @@ import java.util.stream.Stream;
  *   <li>Files without a record that list this member as a current member.
  * </ul>
  *
+ * <p>Restores, recoveries and repairs write backups outside the schedule. So that these do not shorten the past,
+ * further backups stay as long as a moment within {@code count - 1} intervals needs them.
+ *
  * @param count the number of backups to keep
+ * @param countMax the limit including the further backups
  * @param lineage tells whether a file without a record has writes that a recovery has lost
  */
-record BackupRetention(int count, TimelineState held, BackupOwner owner, long nowMillis, Lineage lineage) {
+record BackupRetention(
+        int count,
+        int countMax,
+        Duration interval,
+        TimelineState held,
+        BackupOwner owner,
+        long nowMillis,
+        Lineage lineage) {
     /**
      * What to do with the backups of a location.
      *
      * @param own the latest first
      * @param expired those of {@code own} to delete
      * @param kept the backups that stay until a person deletes them
+     * @param early those of {@code expired} that a recent moment needs, but for which there is no room
      */
-    record Plan(List<Entry> own, List<Entry> expired, List<Entry> kept) {}
+    record Plan(List<Entry> own, List<Entry> expired, List<Entry> kept, List<Entry> early) {}
+
+    /** Returns the retention for a location that is short of space. */
+    BackupRetention withoutExtras() {
+        return new BackupRetention(count, count, interval, held, owner, nowMillis, lineage);
+    }
 
     /**
      * Returns the plan.
@@ -68,14 +91,34 @@ record BackupRetention(int count, TimelineState held, BackupOwner owner, long no
         List<Entry> expired = new ArrayList<>();
         int later = 0;
         int laterClean = 0; // a backup with CORRUPT displaces no clean one
+        List<Entry> extras = new ArrayList<>();
+        long pastMillis = nowMillis - (count - 1L) * interval.toMillis();
+        boolean covered = false; // whether a later backup restores the beginning of that past
         for (Entry backup : merge(recorded, unrecorded)) {
             if ((isCorrupt(backup) ? later : laterClean) >= count) {
-                (isReplaced(backup, own) ? expired : kept).add(backup);
+                boolean needed = !covered && !isCorrupt(backup) && count > 1;
+                (!isReplaced(backup, own) ? kept : needed ? extras : expired).add(backup);
             }
+            covered |= !isCorrupt(backup) && BackupName.millisOf(backup.name()) <= pastMillis;
             later++;
             laterClean += isCorrupt(backup) ? 0 : 1;
         }
-        return new Plan(own, expired, kept);
+        List<Entry> early = extras.stream() // among equals, the latest go first
+                .sorted(Comparator.comparingLong(backup -> lifeMillis(backup, own)))
+                .limit(Math.max(0, own.size() - expired.size() - countMax))
+                .toList();
+        expired.addAll(early);
+        return new Plan(own, expired, kept, early);
+    }
+
+    /** Returns the time that the remaining backups and segments of a backup's timeline span. */
+    private static long lifeMillis(Entry backup, List<Entry> own) {
+        LongSummaryStatistics times = own.stream()
+                .filter(other -> known(other).sharesTimelineWith(known(backup)))
+                .flatMapToLong(other ->
+                        LongStream.of(known(other).millis(), other.latest().millis()))
+                .summaryStatistics();
+        return times.getMax() - times.getMin();
     }
 
     /** Returns the segments of one of the own timelines that no remaining backup needs. */

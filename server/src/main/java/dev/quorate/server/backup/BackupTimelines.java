@@ -5,18 +5,27 @@ import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.state.BackupChoice;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.backup.state.TimelineSelection;
 import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.timeline.Ancestry;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +38,8 @@ public final class BackupTimelines {
     private final BackupCatalog catalog;
     private final List<Entry> entries;
     private final List<KnownSnapshot> missing;
+    private final List<KnownSnapshot> withoutBackup;
+    private final List<String> peerUrls;
     private final Map<TimelineId, List<SegmentName>> logs;
     private final List<Span> spans = new ArrayList<>();
 
@@ -37,8 +48,15 @@ public final class BackupTimelines {
 
     /** Reads a location. Blocks. */
     public BackupTimelines(BackupStore store) throws IOException {
-        catalog = new BackupCatalog(store);
+        this(store, RestoreContext.DIRECT, List.of());
+    }
+
+    /** @param peerUrls those of the cluster whose latest state is wanted; empty if the cluster is not known */
+    public BackupTimelines(BackupStore store, RestoreContext context, List<String> peerUrls) throws IOException {
+        this.peerUrls = peerUrls;
+        catalog = new BackupCatalog(store, context);
         entries = catalog.list();
+        withoutBackup = catalog.withoutBackup(entries);
         missing = catalog.listMissing();
         logs = catalog.wholeLog().stream().collect(Collectors.groupingBy(SegmentName::timeline));
         for (Entry backup : entries.stream()
@@ -62,12 +80,7 @@ public final class BackupTimelines {
             return;
         }
         List<SegmentName> chain = SegmentName.chain(logOf(backup), backup.index());
-        LogMark last = backup.mark();
-        for (SegmentName name : chain) {
-            last = new LogMark(
-                    name.last(), Math.max(last.revision(), name.revision()), Math.max(last.millis(), name.millis()));
-        }
-        spans.add(new Span(timeline, backup.mark(), last, 1, chain.size()));
+        spans.add(new Span(timeline, backup.mark(), SegmentName.reach(backup.mark(), chain), 1, chain.size()));
     }
 
     /** A snapshot of {@code recover} may end with entries that were never committed, so no segment continues it. */
@@ -123,7 +136,7 @@ public final class BackupTimelines {
 
     /** Returns the latest state of a timeline. Null selects the timeline that continues all others. */
     public RestorePoint latest(@Nullable TimelineId timeline) {
-        Entry base = latestOf(choose(timeline, span -> true, "a backup", true));
+        Entry base = latestOf(choose(timeline, span -> true, "a backup", Long.MAX_VALUE));
         requireNoLaterBackup(base, Long.MAX_VALUE);
         return RestorePoint.atIndex(
                 catalog, base, logOf(base), base.latest().position().index());
@@ -135,7 +148,7 @@ public final class BackupTimelines {
                 timeline,
                 span -> span.first.millis() <= millis,
                 "a backup up to " + Instant.ofEpochMilli(millis),
-                true);
+                millis);
         Entry base = lastBackup(id, backup -> backup.mark().millis() <= millis);
         if (timeline == null) {
             requireNoSuccessorAt(id, millis);
@@ -157,7 +170,7 @@ public final class BackupTimelines {
                 timeline,
                 span -> span.first.revision() <= revision && revision <= span.last.revision(),
                 "the revision " + revision + ", which is not archived, or was skipped by a recovery",
-                false);
+                null);
         Entry base = lastBackup(
                 id,
                 backup -> backup.isBase()
@@ -224,14 +237,12 @@ public final class BackupTimelines {
                 .orElseThrow();
     }
 
-    private TimelineId choose(@Nullable TimelineId named, Predicate<Span> wanted, String what, boolean successorWins) {
+    /** @param millis the time at which the latest timeline is wanted; null if any timeline may have the wanted state */
+    private TimelineId choose(@Nullable TimelineId named, Predicate<Span> wanted, String what, @Nullable Long millis) {
         List<TimelineId> ids = spans.stream()
                 .filter(span -> (named == null || named.equals(span.timeline)) && wanted.test(span))
                 .map(Span::timeline)
                 .distinct()
-                .toList();
-        List<TimelineId> last = ids.stream()
-                .filter(id -> !successorWins || ids.stream().noneMatch(other -> succeeds(other, id)))
                 .toList();
         String location = catalog.store.locate("");
         if (ids.isEmpty()) {
@@ -242,15 +253,76 @@ public final class BackupTimelines {
                             + what
                             + notes.stream().limit(3).map(note -> "; " + note).collect(Collectors.joining()),
                     null);
-        } else if (last.size() != 1) {
+        }
+        List<KnownSnapshot> logs = withoutBackup.stream()
+                .filter(log -> named == null
+                        && millis != null
+                        && Objects.requireNonNull(log.origin()).millis() <= millis)
+                .toList();
+        TimelineId chosen =
+                named != null || millis == null ? (ids.size() == 1 ? ids.get(0) : null) : latestAmong(ids, logs);
+        if (chosen == null) {
+            List<TimelineId> last = ids.stream()
+                    .filter(id -> millis == null || ids.stream().noneMatch(other -> succeeds(other, id)))
+                    .toList();
             throw new SnapshotException(
                     location + " has several timelines, each with writes that the others may lack: choose one of "
                             + (last.isEmpty() ? ids : last)
                                     .stream().map(TimelineId::toString).collect(Collectors.joining(", "))
-                            + " with --timeline",
+                            + " with --timeline"
+                            + logs.stream()
+                                    .limit(3)
+                                    .map(log -> "; it " + log.describe())
+                                    .collect(Collectors.joining()),
                     null);
         }
-        return last.get(0);
+        return chosen;
+    }
+
+    /** Returns the timeline that the seeds would restore, if that is the same for each cluster in question. */
+    private @Nullable TimelineId latestAmong(List<TimelineId> ids, List<KnownSnapshot> logs) {
+        List<KnownSnapshot> files = Stream.concat(
+                        ids.stream().map(id -> latestOf(id).latest()), logs.stream())
+                .toList();
+        List<BackupOwner> owners =
+                ids.stream().map(id -> originOf(id).owner()).distinct().toList();
+        List<BackupOwner> asking =
+                owners.stream().filter(owner -> owner.sharesAddress(peerUrls)).toList();
+        List<Optional<TimelineId>> chosen = (asking.isEmpty() ? owners : asking)
+                .stream()
+                        .map(owner -> Optional.ofNullable(BackupChoice.among(files, owner, TimelineSelection.NONE)
+                                        .snapshot())
+                                .map(KnownSnapshot::timelineId))
+                        .distinct()
+                        .toList();
+        return chosen.size() == 1 ? chosen.get(0).orElse(null) : null;
+    }
+
+    /**
+     * Returns the shortest pause between two recent segments of a timeline, which is at least the log interval. Returns
+     * zero if it has one recent segment, and empty if it has none, since it may then have no log archive.
+     */
+    public Optional<Duration> segmentPause(TimelineId timeline) {
+        List<Entry> bases = BackupCatalog.basesOf(entries, timeline);
+        long start = bases.size() > 1 ? bases.get(1).index() : 0;
+        long[] times = logs.getOrDefault(timeline, List.of()).stream()
+                .filter(name -> name.last() > start)
+                .mapToLong(SegmentName::millis)
+                .sorted()
+                .toArray();
+        return times.length == 0
+                ? Optional.empty()
+                : Optional.of(Duration.ofMillis(IntStream.range(1, times.length)
+                        .mapToLong(i -> times[i] - times[i - 1])
+                        .min()
+                        .orElse(0)));
+    }
+
+    /** Lists the location again, and returns the last revision of a timeline that it can restore. Blocks. */
+    public long archivedRevision(TimelineId timeline) throws IOException {
+        return catalog.restorable(timeline, catalog.listWithoutLog())
+                .map(LogMark::revision)
+                .orElse(0L);
     }
 
     /** A drill continues the timeline that it was restored from too, but has another token or other addresses. */

@@ -41,6 +41,7 @@ final class BackupTimer {
         long extraNanos; // the earliest time of a survey for a backup that the archive needs
         long overdueMillis; // 0 after a failure
         String failure = ""; // of the last survey or backup
+        String loss = ""; // what the location has lost since the last backup
         List<Long> peers = List.of();
     }
 
@@ -88,7 +89,7 @@ final class BackupTimer {
             return Work.IDLE;
         } else if (leading != null
                 && (nowNanos - leading.surveyNanos >= 0
-                        || (archiveNeedsBackup && nowNanos - leading.extraNanos >= 0))) {
+                        || ((archiveNeedsBackup || !loss().isEmpty()) && nowNanos - leading.extraNanos >= 0))) {
             work = Work.SURVEYING;
         } else if (nowNanos - checkNanos >= 0) {
             boolean calm = unusable.isEmpty() && nowNanos - joinNanos >= CHECK_NANOS;
@@ -109,6 +110,17 @@ final class BackupTimer {
     /** @param error empty if the location is usable */
     synchronized void checked(String error) {
         unusable = error;
+    }
+
+    /** Notes that the latest state has lost an object, so that a backup is due. */
+    synchronized void lost(String object) {
+        if (leading != null) {
+            leading.loss = object;
+        }
+    }
+
+    synchronized String loss() {
+        return leading == null ? "" : leading.loss;
     }
 
     synchronized void foundRival(String backup) {
@@ -132,11 +144,20 @@ final class BackupTimer {
         return last == 0 ? 0 : interval.toNanos() - TimeUnit.MILLISECONDS.toNanos(Math.max(0, nowMillis - last));
     }
 
-    /** Returns the pause that follows a backup for the archive. It grows while such backups follow each other. */
+    /** Returns the pause that follows a backup outside the schedule. It grows while such backups follow each other. */
     synchronized long nextExtraPause(long nowNanos) {
         boolean recent = leading != null && nowNanos - leading.extraNanos < RETRY_NANOS_MAX;
         extraPauseNanos = recent ? Math.min(RETRY_NANOS_MAX, 2 * extraPauseNanos) : EXTRA_NANOS_MIN;
         return extraPauseNanos;
+    }
+
+    /**
+     * Returns the pause until the next backup. The interval counts from the beginning of the last one. After a backup
+     * that took over a minute, the next one begins early, so that the lag stays near the interval.
+     */
+    long pauseAfterBackup(long tookNanos) {
+        long early = Math.max(0, tookNanos - CHECK_NANOS);
+        return Math.max(interval.toNanos() / 2, interval.toNanos() - tookNanos - early);
     }
 
     synchronized void beginWriting(long nowMillis) {
@@ -149,6 +170,7 @@ final class BackupTimer {
 
     synchronized void written(long backupMillis) {
         lastMillis = backupMillis;
+        lost("");
         moveTo(Work.SURVEYING);
     }
 

@@ -7,6 +7,8 @@ import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.snapshot.ObjectStore.Content;
 import dev.quorate.log.Logs;
 import dev.quorate.server.backup.BackupRetention.Plan;
+import dev.quorate.server.backup.state.BackupContent;
+import dev.quorate.server.backup.state.BackupOrigin;
 import dev.quorate.server.backup.store.BackupName;
 import dev.quorate.server.backup.store.BackupStore.FullException;
 import dev.quorate.server.timeline.Timeline;
@@ -78,7 +80,7 @@ final class BackupWriter {
                 return catalog.store.put(BackupName.from(host.clock().wallMillis()), draft);
             } catch (FullException e) {
                 boolean retried = plan != null;
-                plan = plan == null ? pruner.prune(host.retention(), catalog.list(), "") : plan;
+                plan = plan == null ? pruner.prune(host.retention().withoutExtras(), catalog.listAfresh(), "") : plan;
                 if ((retried || plan.expired().isEmpty())
                         && !pruner.dropOldestLog(timeline, catalog.listWithoutLog())) {
                     throw new IOException(e.getMessage() + ". Enlarge the volume, or lower --backup-retention"
@@ -96,6 +98,7 @@ final class BackupWriter {
         private long entryHash;
         private long millis;
         private long bytes;
+        private long totalBytes;
         private Bytes lastChunk = Bytes.EMPTY;
 
         @Override
@@ -104,7 +107,8 @@ final class BackupWriter {
             try {
                 for (SnapshotResponse chunk = nextChunk(this); chunk != null; chunk = nextChunk(this)) {
                     if (bytes == 0) {
-                        catalog.store.requireSpace(chunk.blob().length() + chunk.remainingBytes());
+                        totalBytes = chunk.blob().length() + chunk.remainingBytes();
+                        catalog.store.requireSpace(totalBytes);
                     }
                     lastChunk = chunk.blob();
                     lastChunk.writeTo(out);
@@ -113,6 +117,11 @@ final class BackupWriter {
             } finally {
                 closeSnapshot();
             }
+        }
+
+        @Override
+        public long expectedBytes() {
+            return totalBytes;
         }
     }
 

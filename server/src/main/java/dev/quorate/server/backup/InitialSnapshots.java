@@ -8,10 +8,15 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.server.backup.BackupCatalog.Entry;
-import dev.quorate.server.backup.KnownSnapshot.Kind;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.BackupRanking;
+import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.backup.state.KnownSnapshot.Kind;
+import dev.quorate.server.backup.state.TimelineSelection;
 import dev.quorate.server.backup.store.BackupFolder;
 import dev.quorate.server.backup.store.BackupName;
 import dev.quorate.server.backup.store.BackupStore;
+import dev.quorate.server.backup.store.BackupStore.DamagedException;
 import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,44 +36,49 @@ import org.slf4j.Logger;
 @API(status = API.Status.INTERNAL)
 public final class InitialSnapshots {
     private static final Logger LOG = Logs.of(InitialSnapshots.class);
-    private static final String MOVE_AWAY =
-            ". Move it away, with its record, to restore an older backup. That loses the later writes, unless the log is archived";
 
     private final @Nullable Path setting; // null for a bucket
-    private final BackupStore location;
-    private final @Nullable BackupStore own;
+    private final BackupCatalog location;
+    private final @Nullable BackupCatalog own;
     private final SnapshotFormat format;
     private final BackupOwner seeds;
+    private final TimelineSelection selection;
+    private final ProgressLog progress;
     private final Map<Version, Optional<KnownSnapshot>> cache = new HashMap<>(); // empty for a file that is skipped
     private final Set<Entry> verified = new HashSet<>();
+    private final Set<Entry> skipped = new HashSet<>();
 
     private record Version(Item file, Kind kind) {}
 
+    /** What the seeds look for, and how they read it. */
+    public record Search(
+            SnapshotFormat format,
+            BackupOwner seeds,
+            TimelineSelection selection,
+            RestoreContext context,
+            ProgressLog progress) {}
+
     /** Reads a file or a directory. The member's own location, if it has one, may have later backups. */
-    public InitialSnapshots(Path setting, @Nullable BackupStore own, SnapshotFormat format, BackupOwner seeds) {
+    public InitialSnapshots(Path setting, @Nullable BackupStore own, Search search) {
         this(
                 setting.toAbsolutePath().normalize(),
-                new BackupFolder(setting.toAbsolutePath().normalize(), format),
+                new BackupFolder(setting.toAbsolutePath().normalize(), search.format),
                 own,
-                format,
-                seeds);
+                search);
     }
 
-    InitialSnapshots(BackupStore bucket, @Nullable BackupStore own, SnapshotFormat format, BackupOwner seeds) {
-        this(null, bucket, own, format, seeds);
-    }
-
-    private InitialSnapshots(
-            @Nullable Path setting,
-            BackupStore location,
-            @Nullable BackupStore own,
-            SnapshotFormat format,
-            BackupOwner seeds) {
+    InitialSnapshots(@Nullable Path setting, BackupStore location, @Nullable BackupStore own, Search search) {
         this.setting = setting;
-        this.location = location;
-        this.own = own;
-        this.format = format;
-        this.seeds = seeds;
+        this.location = new BackupCatalog(location, search.context);
+        this.own = own == null || own.isSameAs(location) ? null : new BackupCatalog(own, search.context);
+        format = search.format;
+        seeds = search.seeds;
+        selection = search.selection;
+        progress = search.progress;
+    }
+
+    public TimelineSelection selection() {
+        return selection;
     }
 
     /** Returns the name that a backup of a time has. */
@@ -98,27 +108,36 @@ public final class InitialSnapshots {
             } else {
                 found.add(readNamed(setting));
             }
-            if (own != null && !own.isSameAs(location)) {
+            boolean isEmpty = found.isEmpty();
+            if (own != null) {
                 addBackups(own, Kind.PROTECTED, found);
             }
-            return found;
+            // Without a state to restore, other clusters that write to the same location do not matter.
+            return isEmpty
+                    ? found.stream()
+                            .filter(file -> ranking(found).isNear(file) && !selection.hides(file))
+                            .toList()
+                    : found;
         } catch (IOException e) {
             throw new SnapshotException("cannot look for the initial-snapshot: " + FailureText.of(e), e);
         }
     }
 
+    private BackupRanking ranking(List<KnownSnapshot> files) {
+        return new BackupRanking(files, seeds, selection);
+    }
+
     /** Returns how to restore a result of {@link #find}; null if it is a named file, or has no record. */
     public @Nullable RestorePoint pointOf(KnownSnapshot chosen) {
-        BackupCatalog catalog = new BackupCatalog(location);
         try {
-            for (Entry backup : chosen.kind() == Kind.BACKUP ? catalog.listWithoutLog() : List.<Entry>of()) {
+            for (Entry backup : chosen.kind() == Kind.BACKUP ? location.listWithoutLog() : List.<Entry>of()) {
                 if (backup.isClean()
                         && backup.latest().path().equals(chosen.path())
                         && backup.latest()
                                 .content()
                                 .checksum()
                                 .equals(chosen.content().checksum())) {
-                    return pointOf(catalog, backup, chosen);
+                    return pointOf(location, backup, chosen);
                 }
             }
             return null;
@@ -150,38 +169,63 @@ public final class InitialSnapshots {
         return cache.getOrDefault(version, Optional.empty()).orElseThrow();
     }
 
-    private void addBackups(BackupStore store, Kind kind, List<KnownSnapshot> found) throws IOException {
-        BackupCatalog catalog = new BackupCatalog(store);
+    private void addBackups(BackupCatalog catalog, Kind kind, List<KnownSnapshot> found) throws IOException {
         List<Entry> backups = catalog.list();
-        boolean latest = true;
+        boolean latestName = true; // no backup that these seeds could restore has a later name
+        boolean latestRecord = true; // nor has one with a record
         for (Entry backup : backups) {
-            KnownSnapshot read = read(catalog, backup, kind, latest).orElse(null);
+            KnownSnapshot read = backup.error().isEmpty() || latestRecord
+                    ? read(catalog, backup, kind, latestName).orElse(null)
+                    : skip(catalog, backup);
             if (read != null) {
                 KnownSnapshot next =
                         read.content().corrupt() ? KnownSnapshot.withoutContent(read.path(), Kind.PROTECTED) : read;
-                latest &= next.revision() == 0;
-                if (found.stream().noneMatch(known -> replaces(known, next))) {
-                    found.removeIf(known -> replaces(next, known));
-                    found.add(next);
-                }
+                boolean restorable = next.revision() != 0 && ranking(found).isNear(next) && !selection.hides(next);
+                latestName &= !restorable;
+                latestRecord &= !restorable || next.origin() == null;
+                add(next, found);
             }
         }
-        for (KnownSnapshot missing : store.requiresRecords() ? catalog.listMissing() : List.<KnownSnapshot>of()) {
-            BackupOrigin origin = missing.origin();
-            if (origin != null
-                    && seeds.sharesAddress(origin.owner().peerUrls())
-                    && found.stream().noneMatch(known -> known.supersedes(missing))) {
+        for (KnownSnapshot log : catalog.withoutBackup(backups)) {
+            add(log, found);
+        }
+        for (KnownSnapshot missing :
+                catalog.store.requiresRecords() ? catalog.listMissing() : List.<KnownSnapshot>of()) {
+            if (missing.origin() != null
+                    && found.stream().noneMatch(known -> known.kind() != Kind.LOG && known.supersedes(missing))) {
                 found.add(missing.at(missing.path(), Kind.PROTECTED));
             }
         }
-        for (Entry backup : backups) {
-            KnownSnapshot known = backup.known() == null ? null : backup.latest();
-            if (known != null
-                    && found.contains(known) // and so is of the kind BACKUP
-                    && found.stream().noneMatch(other -> other.supersedes(known) && !known.supersedes(other))) {
-                verify(catalog, backup, known.path());
+        BackupRanking ranking = ranking(found);
+        for (KnownSnapshot candidate : kind == Kind.BACKUP ? ranking.candidates() : List.<KnownSnapshot>of()) {
+            for (Entry backup : backups) {
+                if (backup.known() != null && backup.latest().path().equals(candidate.path())) {
+                    verify(catalog, backup, candidate.path());
+                }
             }
         }
+    }
+
+    private static void add(KnownSnapshot next, List<KnownSnapshot> found) {
+        if (found.stream().noneMatch(known -> replaces(known, next))) {
+            found.removeIf(known -> replaces(next, known));
+            found.add(next);
+        }
+    }
+
+    /** An old backup is not needed. If its timeline has later writes, its segments show that. */
+    private @Nullable KnownSnapshot skip(BackupCatalog catalog, Entry backup) {
+        if (skipped.add(backup)) {
+            warnOfOldBackup(catalog.store.locate(backup.name()), backup.error());
+        }
+        return null;
+    }
+
+    private static void warnOfOldBackup(String path, String error) {
+        LOG.atWarn()
+                .addKeyValue("path", path)
+                .addKeyValue("error", error)
+                .log("ignoring an old backup that cannot be read");
     }
 
     /** Which of two timelines is later depends on the files of the other seeds, and on the token. */
@@ -190,29 +234,32 @@ public final class InitialSnapshots {
                 && (one.sharesTimelineWith(other) || other.revision() == 0)
                 && one.kind() != Kind.MISSING
                 && other.kind() != Kind.MISSING
-                && (one.isRestorable() || !other.isRestorable());
+                && (one.isOffered() || !other.isOffered());
     }
 
     /** The operator may have meant a file that is no backup of these seeds, so the cluster must not start empty. */
     private void addAnyFile(List<KnownSnapshot> found) throws IOException {
-        location.findAny()
-                .ifPresent(name -> found.add(KnownSnapshot.withoutContent(location.locate(name), Kind.PROTECTED)));
+        location.context
+                .retry(location.store::findAny)
+                .ifPresent(
+                        name -> found.add(KnownSnapshot.withoutContent(location.store.locate(name), Kind.PROTECTED)));
     }
 
-    /** Returns a backup of these seeds. A file without a record that cannot be read has only its name for an order. */
+    /** Returns empty for a file without a record that is not of these seeds. If it cannot be read, its name decides. */
     private Optional<KnownSnapshot> read(BackupCatalog catalog, Entry backup, Kind kind, boolean latestName)
             throws IOException {
         String path = catalog.store.locate(backup.name());
         if (backup.known() != null) {
-            return Optional.of(backup.latest().at(path, kind))
-                    .filter(any -> ExistingBackups.belongs(catalog, backup, seeds));
+            boolean foreign = kind == Kind.BACKUP && !ExistingBackups.belongs(catalog, backup, seeds);
+            return Optional.of(backup.latest().at(path, foreign ? Kind.FOREIGN : kind));
         } else if (catalog.store.requiresRecords()) {
             if (backup.lacksRecord()) {
                 return Optional.empty();
             }
             throw new SnapshotException(
                     "no cluster is bootstrapped, since " + path + " may be the latest backup, but this seed "
-                            + backup.error() + MOVE_AWAY,
+                            + backup.error()
+                            + ". Make the record readable. Only if it is lost for good, move it away with its backup",
                     null);
         }
         boolean required = latestName || !backup.lacksRecord();
@@ -226,12 +273,9 @@ public final class InitialSnapshots {
             }
         } catch (RuntimeException e) { // any file may have such a name, so the decoding of its rows may fail too
             if (required) {
-                throw notIntact(path, e, MOVE_AWAY);
+                throw notIntact(path, e, RestorePoint.IF_DAMAGED);
             }
-            LOG.atWarn()
-                    .addKeyValue("path", path)
-                    .addKeyValue("error", FailureText.of(e))
-                    .log("ignoring an old backup that cannot be read");
+            warnOfOldBackup(path, FailureText.of(e));
             known = Optional.empty();
         }
         cache.put(version, known);
@@ -259,17 +303,19 @@ public final class InitialSnapshots {
         }
         logVerification(path);
         try {
-            catalog.verify(backup);
-        } catch (RuntimeException e) {
-            throw notIntact(path, e, MOVE_AWAY);
+            catalog.verify(backup, bytes -> progress.report("verifying the backup", "bytes", bytes, 0));
+        } catch (DamagedException e) {
+            throw notIntact(path, e, RestorePoint.IF_DAMAGED);
         } catch (IOException e) {
             throw new SnapshotException(
-                    "no cluster is bootstrapped, since " + path + " cannot be read: " + FailureText.of(e)
-                            + RestorePoint.IF_DAMAGED,
+                    "no cluster is bootstrapped, since " + path + " cannot be read: "
+                            + RestoreContext.explain(e, RestorePoint.IF_DAMAGED),
                     e);
         }
         if (backup.tip() != null) {
-            pointOf(catalog, backup, backup.latest()).verifyLog();
+            RestorePoint point = pointOf(catalog, backup, backup.latest());
+            long total = point.entriesMax();
+            point.verifyLog(entries -> progress.report("verifying the log archive", "entries", entries, total));
         }
         verified.add(backup);
     }
@@ -278,7 +324,7 @@ public final class InitialSnapshots {
         LOG.atInfo().addKeyValue("path", path).log("verifying a snapshot for the bootstrap");
     }
 
-    private static SnapshotException notIntact(String path, RuntimeException cause, String remedy) {
+    private static SnapshotException notIntact(String path, Exception cause, String remedy) {
         return new SnapshotException(
                 "no cluster is bootstrapped, since " + path + " is no intact snapshot: " + FailureText.of(cause)
                         + remedy,

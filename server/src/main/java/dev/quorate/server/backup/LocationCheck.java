@@ -5,11 +5,15 @@ import dev.quorate.api.snapshot.ObjectStore.WrongKeyException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.server.backup.BackupCatalog.Entry;
+import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.store.BackupStore.FullException;
 import dev.quorate.server.timeline.Timeline;
+import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a member could write a backup. Followers check too, since a wrong location would otherwise show only
@@ -19,6 +23,7 @@ final class LocationCheck {
     private final BackupHost host;
     private final BackupCatalog catalog;
     private final BackupPruner pruner;
+    private @Nullable Entry base; // the latest backup of this timeline at the last check
     private String decrypted = ""; // the last backup that this member's keys have fitted
     private String wrongKey = ""; // why they did not fit the last backup that it could read
 
@@ -36,7 +41,7 @@ final class LocationCheck {
             catalog.store.requireSpace(
                     backups.isEmpty() ? 0 : backups.get(0).item().bytes());
         } catch (FullException e) {
-            pruner.tryPrune(host.retention(), catalog.list());
+            pruner.tryPrune(host.retention().withoutExtras(), catalog.listAfresh());
         }
         return backups;
     }
@@ -74,6 +79,24 @@ final class LocationCheck {
             throw new IOException(wrongKey + ". Until then, this member writes no backups. If that key is lost,"
                     + " give all members a new prefix in --backup-url");
         }
+    }
+
+    /**
+     * Returns what the location has lost of the latest state; empty if nothing. Compares only names.
+     *
+     * @param restorable what the location can restore now
+     * @param expected the last entry that was archived before the location was listed; 0 if that is not known
+     */
+    String findLoss(TimelineId timeline, List<Entry> backups, Optional<LogMark> restorable, long expected) {
+        Entry before = base;
+        Entry now =
+                BackupCatalog.basesOf(backups, timeline).stream().findFirst().orElse(null);
+        base = now;
+        if (before != null && before.isOf(timeline) && (now == null || now.index() < before.index())) {
+            return "the backup " + before.name() + " or its record";
+        }
+        long reached = restorable.map(LogMark::index).orElse(0L);
+        return reached >= expected ? "" : now == null ? "its backups" : "the segment with the entry " + (reached + 1);
     }
 
     /** Returns a recent backup of another cluster with this one's token and addresses; empty if there is none. */

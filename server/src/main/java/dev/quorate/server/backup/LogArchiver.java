@@ -4,12 +4,11 @@ package dev.quorate.server.backup;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.Checksums;
 import dev.quorate.api.platform.Clock;
-import dev.quorate.api.problem.Problem;
-import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.LogReader.Slice;
 import dev.quorate.server.backup.ArchiveCheck.Found;
+import dev.quorate.server.backup.ArchiveState.Chain;
 import dev.quorate.server.backup.ArchiveState.End;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.segment.LogLink;
@@ -17,13 +16,17 @@ import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.LogSource;
 import dev.quorate.server.backup.segment.Segment;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.state.BackupContent;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -36,66 +39,50 @@ import org.slf4j.Logger;
  * longer has the next entry, the archive continues at the current one, and needs a full backup. Segments are written
  * during that backup too, since the WAL may not outlast it.
  *
+ * <p>A new leader that holds a timeline continues a complete archive at once. It need not wait for its predecessor,
+ * since segments may overlap.
+ *
  * <p>Any thread may call it, and only {@link #resume} and {@link #close} block. The {@link ArchiveState} has the state
  * of the archive, and the monitor of this object guards that of the upload. No lock is held during I/O.
  */
 final class LogArchiver {
     private static final Logger LOG = Logs.of(LogArchiver.class);
-    private static final long LATE_MILLIS_MIN = 60_000;
-    private static final long CLOSE_MILLIS_MAX = 2_000;
+    private static final long CLOSE_MILLIS_MAX = 3_000;
 
     private final BackupHost host;
     private final BackupCatalog catalog;
     private final LogSource source;
     private final Clock clock;
     private final ArchiveCheck check;
+    private final BackupLag lag;
     private final ArchiveState state = new ArchiveState();
     private CompletableFuture<Void> upload = CompletableFuture.completedFuture(null); // the last one
     private long dueNanos; // when the next upload is due
     private String failure = ""; // of the last upload
     private boolean closed;
 
-    LogArchiver(BackupHost host, BackupCatalog catalog, LogSource source) {
+    LogArchiver(BackupHost host, ArchiveCheck check, BackupLag lag) {
         this.host = host;
-        this.catalog = catalog;
-        this.source = source;
+        this.check = check;
+        this.lag = lag;
+        catalog = check.catalog();
+        source = check.source();
         clock = host.clock();
-        check = new ArchiveCheck(catalog, host.cluster(), source);
-        dueNanos = clock.monotonicNanos();
-        host.metrics()
-                .gauge(
-                        "quorate_backup_log_unarchived_seconds",
-                        "The age of the oldest write that cannot be restored from the backup location yet. 0 on followers.",
-                        () -> lagMillis() / 1e3);
     }
 
-    private long lagMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(state.lagNanos(clock.monotonicNanos()));
+    /** Returns why the last upload has failed; empty if it has not. */
+    synchronized String failure() {
+        return failure;
     }
 
-    private Instant unarchivedSince() {
-        return Instant.ofEpochMilli(clock.wallMillis() - lagMillis());
-    }
-
-    /** Returns the problem, if there is one. A failure of the full backup explains it too. */
-    synchronized Optional<Problem> problem(String backupFailure) {
-        if (lagMillis()
-                < Math.max(LATE_MILLIS_MIN, 3 * host.config().logInterval().toMillis())) {
-            return Optional.empty();
-        }
-        String cause = state.isComplete() ? "the uploads hang, or are too slow" : "the archive waits for a full backup";
-        String error = state.isComplete() || backupFailure.isEmpty() ? failure : backupFailure;
-        return Optional.of(ProblemCode.BACKUP_LOG.of("the writes since " + unarchivedSince()
-                + " cannot be restored from " + catalog.store.locate("") + ": " + (error.isEmpty() ? cause : error)));
+    /** Returns the last entry that a restore should reach; 0 if the archive is known to need a full backup. */
+    long expectedIndex(TimelineId timeline) {
+        return state.expectedIndex(timeline);
     }
 
     /** Returns whether the archive is of no use until {@link #resume} finds a full backup that it continues. */
     boolean needsBackup() {
-        return !state.isComplete();
-    }
-
-    long hashOf(long index) {
-        return check.hashOf(index);
+        return state.chain() != Chain.COMPLETE;
     }
 
     /** Continues the archive at its end in the location. The listing was made after the timeline was agreed on. */
@@ -105,40 +92,90 @@ final class LogArchiver {
             LOG.warn(
                     "a clone of this cluster, or this cluster before a rollback of its volumes, has archived other entries");
             found = check.fromNow(host.exchange()
-                    .beginAnew(BackupCatalog.summary(catalog.list()), clock.wallMillis())
+                    .beginAnew(BackupCatalog.summary(BackupCatalog.records(catalog.list())), clock.wallMillis())
                     .id());
         }
         continueAt(found);
     }
 
     private void continueAt(Found found) {
-        state.continueAt(found.end(), found.chain(), clock.monotonicNanos());
+        state.continueAt(found.end(), found.chain());
     }
 
     /** Notes the applied entry, and starts an upload if one is due. A former leader uploads what it has noted. */
     synchronized void tick(boolean leader) {
         long now = clock.monotonicNanos();
-        boolean led = state.setLeading(leader, now);
-        if (leader) {
-            state.add(source.mark(), now);
+        boolean led = state.setLeading(leader);
+        if (leader || led) {
+            state.add(source.mark());
         }
+        dueNanos = led ? dueNanos : now;
         if ((leader ? now - dueNanos >= 0 : led) && startUpload()) {
             dueNanos = now + host.config().logInterval().toNanos() - BackupSchedule.TICK_NANOS / 2;
         }
     }
 
     private synchronized boolean startUpload() {
-        long last = state.lastIndex();
-        if (closed || state.end() == null || last == 0 || !upload.isDone()) {
+        if (closed || !state.hasWork() || !upload.isDone()) {
             return false;
         }
-        upload = CompletableFuture.runAsync(() -> uploadUpTo(last), host.worker());
+        upload = CompletableFuture.runAsync(this::upload, host.worker());
         return true;
     }
 
-    private void uploadUpTo(long applied) {
+    /** Continues a complete archive before the members have agreed on the timeline. */
+    private void resumeAtOnce() throws IOException {
+        End end = null;
+        if (host.exchange().held() instanceof Timeline timeline) {
+            List<Entry> backups = catalog.listWithoutLog();
+            Optional<LogMark> restorable = catalog.restorable(timeline.id(), backups);
+            LogMark reached = check.forLag(timeline, restorable);
+            lag.reach(reached);
+            boolean needed = host.cluster().isLeader() || reached.index() < state.lastIndex();
+            if (needed && restorable.isPresent() && !check.isInDoubt(timeline, backups)) {
+                end = check.find(timeline.id(), backups, state::end)
+                        .filter(found -> found.chain() == Chain.COMPLETE)
+                        .map(Found::end)
+                        .orElse(null);
+            }
+        }
+        state.continueAtOnce(end);
+    }
+
+    /**
+     * Makes sure that the location has the record of the timeline, and returns true. Returns false if the timeline has
+     * neither a full backup nor a write of a client, since its record would then make the seeds wait for nothing.
+     */
+    private boolean addRecord() throws IOException {
+        End end = state.end();
+        if (end == null || !(host.exchange().held() instanceof Timeline timeline) || !mayUpload(end)) {
+            return false;
+        } else if (!state.isRecorded() && !catalog.hasRecord(timeline.id())) {
+            LogMark applied = source.mark();
+            long index = Math.min(applied.index(), source.reader().durableIndex());
+            Slice last = check.read(index, index).orElse(null);
+            if (needsBackup() && (last == null || !check.hasWrite(0, index))) {
+                lag.reach(new LogMark(last == null ? 0 : index, applied.revision(), applied.millis()));
+                return false;
+            }
+            Position position = last == null
+                    ? Position.START
+                    : new Position(last.entries().get(0).term(), index);
+            catalog.addTimelineRecord(
+                    new BackupContent(applied.revision(), position, false, Set.of(), Set.of(), Bytes.EMPTY),
+                    new BackupOrigin(timeline, host.cluster().owner(), applied.millis(), false));
+        }
+        state.setRecorded();
+        return true;
+    }
+
+    private void upload() {
         try {
-            long last = Math.min(applied, source.reader().durableIndex());
+            if (state.chain() == Chain.UNREAD) {
+                resumeAtOnce();
+            }
+            long last =
+                    addRecord() ? Math.min(state.lastIndex(), source.reader().durableIndex()) : 0;
             for (End from = state.end(); from != null && from.index() < last && mayUpload(from); from = state.end()) {
                 Optional<Slice> slice = check.read(from.index() + 1, last);
                 if (slice.isEmpty()) {
@@ -168,7 +205,7 @@ final class LogArchiver {
         long last = from.index() + slice.entries().size();
         List<LogMark> marks = Stream.concat(Stream.of(from.mark()), state.marksUpTo(last).stream())
                 .toList();
-        long hash = from.hash() == 0 ? hashOf(from.index()) : from.hash();
+        long hash = from.hash() == 0 ? check.hashOf(from.index()) : from.hash();
         Segment segment = new Segment(
                 from.timeline(), new LogLink(from.index(), slice.previousTerm(), hash), marks, slice.entries());
         Bytes content = Checksums.append(segment.encode());
@@ -178,7 +215,11 @@ final class LogArchiver {
         } catch (FileAlreadyExistsException e) { // an earlier attempt has written it, so check that it is intact
             catalog.read(Objects.requireNonNull(SegmentName.parse(segment.name())));
         }
-        state.uploaded(from, new End(from.timeline(), last, segment.link(last).hash(), segment.lastMark()));
+        if (state.uploaded(
+                from, new End(from.timeline(), last, segment.link(last).hash(), segment.lastMark()))) {
+            lag.reach(new LogMark(
+                    last, segment.lastMark().revision(), segment.lastMark().millis()));
+        }
     }
 
     private synchronized void report(String error) {
@@ -190,22 +231,23 @@ final class LogArchiver {
         failure = error;
     }
 
-    /** Gives a leader a moment to archive its last entries. */
+    /**
+     * Takes a moment to archive the last applied entries. Followers do so too: if all members stop at once, the last
+     * leader may be gone before it has noticed its election.
+     */
     void close() {
         long deadline = clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS_MAX);
         awaitUpload(deadline);
-        if (state.isLeading()) {
-            if (host.cluster().isLeader()) {
-                state.add(source.mark(), clock.monotonicNanos());
-            }
+        boolean led;
+        synchronized (this) {
+            led = state.setLeading(true);
+            state.add(source.mark());
             startUpload();
         }
         awaitUpload(deadline);
         synchronized (this) {
-            if (!closed && state.isLeading() && (!state.isComplete() || state.lastIndex() != 0)) {
-                LOG.atWarn()
-                        .addKeyValue("since", unarchivedSince())
-                        .log("stopping with writes that are not archived; the next leader continues");
+            if (!closed && led && (needsBackup() || state.lastIndex() != 0)) {
+                LOG.warn("stopping with writes that are not archived; the next leader continues");
             }
             closed = true;
         }

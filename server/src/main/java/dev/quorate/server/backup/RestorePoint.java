@@ -4,7 +4,6 @@ package dev.quorate.server.backup;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
-import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.server.backup.segment.LogLink;
@@ -28,9 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class RestorePoint {
-    /** An outage, a wrong key and damage all end a download. */
-    static final String IF_DAMAGED = ". Only if it is damaged, move it away, with its record, to restore an older"
-            + " backup. That loses the later writes, unless the log is archived";
+    static final String IF_DAMAGED = ". Move it away, with its record, to restore an older backup. That loses the later"
+            + " writes, unless the log is archived";
 
     private static final long NO_LIMIT = Long.MAX_VALUE;
 
@@ -136,10 +134,13 @@ public final class RestorePoint {
     /** Writes the full backup to a new file, and verifies it. */
     public void download(Path file, LongConsumer progress) {
         try {
-            DurableFiles.write(file, out -> catalog.store.copy(base.name(), base.checksum(), out, progress));
+            catalog.context.retry(() -> {
+                DurableFiles.write(file, out -> catalog.store.copy(base.name(), base.checksum(), out, progress));
+                return file;
+            });
         } catch (IOException e) {
             throw new SnapshotException(
-                    "cannot copy " + backup() + " to " + file + ": " + FailureText.of(e) + IF_DAMAGED, e);
+                    "cannot copy " + backup() + " to " + file + ": " + RestoreContext.explain(e, IF_DAMAGED), e);
         }
     }
 
@@ -150,17 +151,20 @@ public final class RestorePoint {
      */
     public SnapshotFile open(SnapshotFormat format, Path scratch, LongConsumer progress) {
         try {
-            return catalog.store.open(base.name(), base.checksum(), format, scratch, progress);
-        } catch (IOException | SnapshotException e) {
-            throw new SnapshotException("cannot restore " + backup() + ": " + FailureText.of(e) + IF_DAMAGED, e);
+            return catalog.context.retry(
+                    () -> catalog.store.open(base.name(), base.checksum(), format, scratch, progress));
+        } catch (IOException e) {
+            throw new SnapshotException("cannot restore " + backup() + ": " + RestoreContext.explain(e, IF_DAMAGED), e);
         }
     }
 
-    /** Reads the segments, and checks that each continues the one before. */
-    void verifyLog() {
+    /** Reads the segments, and checks that each continues the one before. Reports how many entries it has read. */
+    void verifyLog(LongConsumer progress) {
         LogLink end = base.link();
+        SegmentReader segments = new SegmentReader(catalog, chain);
         for (int i = 0; i < chain.size() && end.index() < lastIndex; i++) {
-            end = readAfter(i, end).link(chain.get(i).last());
+            end = readAfter(segments, i, end).link(chain.get(i).last());
+            progress.accept(end.index() - base.index());
         }
     }
 
@@ -173,8 +177,9 @@ public final class RestorePoint {
     public LogMark replay(ToLongFunction<List<Entry>> store) {
         LogMark state = base.mark();
         LogLink end = base.link();
+        SegmentReader segments = new SegmentReader(catalog, chain);
         for (int i = 0; i < chain.size() && state.index() < lastIndex && state.revision() < revisionMax; i++) {
-            Segment segment = readAfter(i, end);
+            Segment segment = readAfter(segments, i, end);
             for (LogMark mark : segment.marks()) {
                 LogMark before = state;
                 state = apply(
@@ -211,8 +216,8 @@ public final class RestorePoint {
         return new LogMark(index, revision, from.millis());
     }
 
-    private Segment readAfter(int position, LogLink end) {
-        Segment segment = read(position);
+    private Segment readAfter(SegmentReader segments, int position, LogLink end) {
+        Segment segment = read(position, segments::next);
         if (segment.link(end.index()).contradicts(end)) {
             throw unusable(position, "it continues another log; a clone of the cluster may use the same location");
         }
@@ -220,17 +225,24 @@ public final class RestorePoint {
     }
 
     private Segment read(int position) {
+        return read(position, () -> catalog.read(chain.get(position)));
+    }
+
+    private Segment read(int position, RestoreContext.Attempt<Segment> download) {
         try {
-            return catalog.read(chain.get(position));
-        } catch (IOException | SnapshotException e) {
-            throw unusable(position, FailureText.of(e));
+            return download.run();
+        } catch (IOException e) {
+            throw failure(position, RestoreContext.explain(e, remedy(position, chain.get(position))));
         }
     }
 
     private SnapshotException unusable(int position, String cause) {
-        SegmentName name = chain.get(position);
+        return failure(position, cause + remedy(position, chain.get(position)));
+    }
+
+    private SnapshotException failure(int position, String text) {
         return new SnapshotException(
-                "cannot replay " + catalog.store.locate(name.text()) + ": " + cause + remedy(position, name), null);
+                "cannot replay " + catalog.store.locate(chain.get(position).text()) + ": " + text, null);
     }
 
     private SnapshotException gap(List<SegmentName> log) {

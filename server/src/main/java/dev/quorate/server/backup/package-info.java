@@ -7,7 +7,7 @@
  *       {@code LogArchiver}.
  *   <li>Deleting: {@code BackupRetention} decides, and {@code BackupPruner} acts. The leader prunes after each backup,
  *       and any member prunes when its location is short of space.
- *   <li>Restoring: {@link dev.quorate.server.backup.BackupChoice} chooses a state, and
+ *   <li>Restoring: {@link dev.quorate.server.backup.state.BackupChoice} chooses a state, and
  *       {@link dev.quorate.server.backup.RestorePoint} reads it.
  * </ul>
  *

@@ -50,6 +50,8 @@ public final class BackupFetch {
         DOWNLOAD,
         /** Counts bytes. */
         LOAD,
+        /** Builds the key index, and counts nothing. */
+        INDEX,
         /** Counts entries. */
         REPLAY,
         /** Counts bytes. */
@@ -123,6 +125,7 @@ public final class BackupFetch {
 
     private static LogMark replay(RestorePoint point, StorageEngine store, Progress progress) {
         long total = point.entriesMax();
+        progress.report(Step.INDEX, 0, 0);
         LogMark reached;
         try (Threads threads = new Threads(LogReplay.FAULTS);
                 LogReplay log = new LogReplay(

@@ -19,7 +19,7 @@ public record Timeline(TimelineId id, long serial, Ancestry ancestry) implements
     @Override
     public Ancestry forkAt(Position end) {
         return new Ancestry(
-                ancestry.restored(),
+                ancestry.root(),
                 Position.union(ancestry.forks(), Map.of(id, end)),
                 new SeenBackups(ancestry.seen().ends(), 0));
     }

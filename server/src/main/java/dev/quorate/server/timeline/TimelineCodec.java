@@ -4,6 +4,7 @@ package dev.quorate.server.timeline;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.server.timeline.Ancestry.Root;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -30,7 +31,8 @@ final class TimelineCodec {
         ProtoWriter out = new ProtoWriter()
                 .varint(1, fields.id)
                 .varint(2, ancestry.seen().millis())
-                .varint(5, fields.serial);
+                .varint(5, fields.serial)
+                .bool(6, ancestry.root() == Root.EMPTY_THEN_RESTORED);
         if (ancestry.restored()) {
             out.bytesAlways(3, encode(NO_ID, Position.START));
         }
@@ -59,6 +61,7 @@ final class TimelineCodec {
         long serial = 0;
         long millis = 0;
         boolean restored = false;
+        boolean beganEmpty = false;
         Map<TimelineId, Position> forks = new LinkedHashMap<>();
         Map<TimelineId, Position> seen = new LinkedHashMap<>();
         for (ProtoReader in = new ProtoReader(message); in.next(); ) {
@@ -68,10 +71,12 @@ final class TimelineCodec {
                 case 3 -> restored |= !addEnd(in.message(), forks);
                 case 4 -> addEnd(in.message(), seen);
                 case 5 -> serial = in.varint();
+                case 6 -> beganEmpty = in.bool();
                 default -> in.skip();
             }
         }
-        return new Fields(id, serial, new Ancestry(restored, forks, new SeenBackups(seen, millis)));
+        Root root = !restored ? Root.EMPTY : beganEmpty ? Root.EMPTY_THEN_RESTORED : Root.UNKNOWN;
+        return new Fields(id, serial, new Ancestry(root, forks, new SeenBackups(seen, millis)));
     }
 
     /** Returns false if the message has no ID. */
@@ -96,12 +101,16 @@ final class TimelineCodec {
                 .bool(2, status.writing())
                 .bytes(3, encode(status.held()))
                 .bytes(4, encode(new Fields(NO_ID, status.lastSerial(), Ancestry.NONE.seeing(status.visible()))))
+                .varint(5, status.restorableIndex())
+                .varint(6, status.restorableMillis())
                 .toBytes();
     }
 
     static TimelineStatus decodeStatus(Bytes message) {
         long lastMillis = 0;
         boolean writing = false;
+        long index = 0;
+        long millis = 0;
         TimelineState held = Ancestry.NONE;
         Fields visible = decodeFields(Bytes.EMPTY);
         for (ProtoReader in = new ProtoReader(message); in.next(); ) {
@@ -110,9 +119,11 @@ final class TimelineCodec {
                 case 2 -> writing = in.bool();
                 case 3 -> held = decode(in.bytes());
                 case 4 -> visible = decodeFields(in.bytes());
+                case 5 -> index = in.varint();
+                case 6 -> millis = in.varint();
                 default -> in.skip();
             }
         }
-        return new TimelineStatus(held, writing, lastMillis, visible.serial, visible.ancestry.seen());
+        return new TimelineStatus(held, writing, lastMillis, visible.serial, visible.ancestry.seen(), index, millis);
     }
 }

@@ -11,13 +11,21 @@ import org.apiguardian.api.API;
  * @param lastMillis the time of the last backup of the held timeline in the location; 0 for none
  * @param lastSerial the highest serial among those backups
  * @param visible the backups of all timelines in the location
+ * @param restorableIndex the last entry of the held timeline that the location can restore; 0 if none, or not known
+ * @param restorableMillis a time at which no later entry was committed yet
  */
 @API(status = API.Status.INTERNAL)
 public record TimelineStatus(
-        TimelineState held, boolean writing, long lastMillis, long lastSerial, SeenBackups visible) {
+        TimelineState held,
+        boolean writing,
+        long lastMillis,
+        long lastSerial,
+        SeenBackups visible,
+        long restorableIndex,
+        long restorableMillis) {
     /** Returns the status of a member that has no location, or cannot read it. */
     public static TimelineStatus withoutBackups(TimelineState held, boolean writing) {
-        return new TimelineStatus(held, writing, 0, 0, SeenBackups.NONE);
+        return new TimelineStatus(held, writing, 0, 0, SeenBackups.NONE, 0, 0);
     }
 
     public Bytes encode() {

@@ -5,14 +5,18 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.Checksums;
 import dev.quorate.api.snapshot.ObjectStore;
 import dev.quorate.api.snapshot.ObjectStore.Content;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.backup.store.BackupBucket;
 import dev.quorate.server.backup.store.BackupFolder;
 import dev.quorate.server.backup.store.BackupName;
 import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.backup.store.BackupStore.FullException;
 import dev.quorate.server.timeline.TimelineId;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -41,7 +45,10 @@ final class ArchiveLocation {
         READ_ONLY,
         SLOW,
         IMMUTABLE,
-        FULL
+        FULL,
+        /** These two last until the model ends them. */
+        UPLOADS_HANG,
+        BACKUPS_HANG
     }
 
     /**
@@ -56,6 +63,10 @@ final class ArchiveLocation {
             return first != 0;
         }
 
+        boolean isTimelineRecord() {
+            return BackupName.timelineOf(name) != null;
+        }
+
         String backup() {
             return BackupName.withoutRecord(name);
         }
@@ -65,6 +76,7 @@ final class ArchiveLocation {
 
     final NavigableMap<String, Stored> stored = new TreeMap<>();
     final Set<String> damaged = new HashSet<>(); // truncated or altered
+    final Set<String> archived = new HashSet<>(); // refused for good
     final Set<String> latecomers = new HashSet<>();
     final @Nullable Path folder;
     Fault fault = Fault.NONE;
@@ -87,6 +99,54 @@ final class ArchiveLocation {
         return folder == null ? encrypted(bucket, 1) : new BackupFolder(folder, ArchiveModel.FORMAT);
     }
 
+    /** Opens the location for a restore. A bucket throttles some requests, also in the middle of a download. */
+    BackupStore openThrottled() {
+        if (folder != null) {
+            return open();
+        }
+        return encrypted(
+                new MemoryBucket(1) {
+                    @Override
+                    public Page list(String prefix, String after, String token) throws IOException {
+                        throttle(token.isEmpty());
+                        return bucket.list(prefix, after, token);
+                    }
+
+                    @Override
+                    public InputStream get(String name) throws IOException {
+                        if (archived.contains(name)) {
+                            throw new UnreadableException("the object is in an archive storage class");
+                        }
+                        return new FilterInputStream(bucket.get(name)) {
+                            @Override
+                            public int read(byte[] target, int offset, int length) throws IOException {
+                                throttle(true);
+                                return super.read(target, offset, length);
+                            }
+                        };
+                    }
+                },
+                1);
+    }
+
+    private void throttle(boolean possible) throws IOException {
+        if (possible && world.oneIn(40)) {
+            throw new ObjectStore.TransientException("please reduce your request rate");
+        }
+    }
+
+    /** Moves the oldest backup of a bucket to an archive storage class, unless it is the latest. */
+    void archiveOldest() {
+        List<Stored> all = backups();
+        if (folder == null && all.size() > 1 && !world.wrongClocks) {
+            List<String> names = List.of(all.get(0).name(), all.get(0).backup());
+            archived.addAll(names);
+            damaged.addAll(names);
+            wasDamaged = true;
+            world.events.add("archived");
+        }
+    }
+
     private BackupStore encrypted(ObjectStore objects, int oldestKey) {
         List<Integer> keys = IntStream.iterate(world.key, key -> key >= oldestKey, key -> key - 1)
                 .boxed()
@@ -105,6 +165,9 @@ final class ArchiveLocation {
 
     private <T> T faulty(Class<T> port, T real, ArchiveMember member) {
         InvocationHandler handler = (proxy, method, arguments) -> {
+            if (method.getName().equals("get") && archived.contains(arguments[0])) {
+                throw new ObjectStore.UnreadableException("the object is in an archive storage class");
+            }
             switch (method.getName()) {
                 case "put" -> {
                     return put(member, real, arguments[0], (Content) arguments[1]);
@@ -117,7 +180,7 @@ final class ArchiveLocation {
                     }
                 }
                 case "putRecord" -> {
-                    String record = BackupName.recordOf((String) arguments[0]);
+                    String record = (String) arguments[0];
                     ((BackupStore) proxy).delete(record);
                     return put(member, real, List.of(record).iterator(), ((Bytes) arguments[1])::writeTo);
                 }
@@ -125,10 +188,10 @@ final class ArchiveLocation {
                     try {
                         request(member, false);
                     } catch (IOException e) { // a directory cannot tell its outage from a fault of the file
-                        throw new BackupStore.UnreadableException(e);
+                        throw new ObjectStore.UnreadableException(FailureText.of(e));
                     }
                 }
-                case "list", "listArchive", "get", "verify", "checksumOf" -> request(member, false);
+                case "list", "listArchive", "nextInArchive", "get", "verify", "checksumOf" -> request(member, false);
                 default -> {}
             }
             try {
@@ -151,17 +214,34 @@ final class ArchiveLocation {
         } else if (fault == Fault.DOWN
                 || (upload && fault == Fault.READ_ONLY)
                 || (fault == Fault.FLAKY && world.oneIn(upload ? 8 : 25))) {
-            throw new IOException("the location is unavailable");
+            throw folder == null && fault != Fault.READ_ONLY
+                    ? new ObjectStore.TransientException("the service is unavailable")
+                    : new IOException("the location is unavailable");
+        }
+    }
+
+    private void hang(ArchiveMember member, String name) {
+        while (!member.killed
+                && (fault == Fault.UPLOADS_HANG || (fault == Fault.BACKUPS_HANG && name.startsWith("backup-")))) {
+            world.turns.pauseUntil(world.nowMillis + 1000);
         }
     }
 
     private @Nullable String put(ArchiveMember member, Object real, Object names, Content content) throws IOException {
         ArchiveLog log = member.cluster.log;
+        if (real instanceof ObjectStore) {
+            hang(member, (String) names);
+        }
         if (real instanceof BackupStore local) {
             @SuppressWarnings("unchecked") // the parameter of BackupStore.put
             Iterator<String> wanted = (Iterator<String>) names;
-            String name = local.put(wanted, out -> {
+            String first = wanted.next();
+            Iterator<String> all = BackupName.millisOf(first) < 0
+                    ? List.of(first).iterator()
+                    : BackupName.from(BackupName.millisOf(first));
+            String name = local.put(all, out -> {
                 content.writeTo(out);
+                hang(member, first);
                 request(member, true);
             });
             note(name, log, read(name));
@@ -206,6 +286,14 @@ final class ArchiveLocation {
         if (segment != null) {
             object = new Stored(
                     name, log, segment.timeline().value(), segment.first(), segment.last(), segment.millis());
+        } else if (BackupName.timelineOf(name) != null) {
+            object = new Stored(
+                    name,
+                    log,
+                    Objects.requireNonNull(BackupName.timelineOf(name)).value(),
+                    0,
+                    0,
+                    0);
         } else if (name.endsWith(".record")) {
             KnownSnapshot known = KnownSnapshot.decode(Checksums.strip(bytes));
             long millis = Objects.requireNonNull(known.origin()).millis();
@@ -214,7 +302,7 @@ final class ArchiveLocation {
         }
         stored.put(name, object);
         damaged.remove(name);
-        world.rules.written(object);
+        world.rules.written(this, object);
     }
 
     private void delete(ArchiveMember member, String name) throws IOException {
@@ -231,7 +319,7 @@ final class ArchiveLocation {
 
     /** Returns the records whose backups are present. */
     List<Stored> backups() {
-        return stored.subMap(".", "/").values().stream()
+        return stored.subMap(".backup", ".c").values().stream()
                 .filter(record -> stored.containsKey(record.backup()))
                 .toList();
     }
@@ -256,13 +344,19 @@ final class ArchiveLocation {
         int at = world.random.nextInt(1 << 20) % Math.max(1, bytes.length);
         wasDamaged = true;
         if (world.oneIn(3) || bytes.length == 0) {
-            write(name, null);
-            stored.remove(name);
+            remove(name);
             return;
         }
         bytes[at] ^= 0x10;
         write(name, world.oneIn(2) ? bytes : Arrays.copyOf(bytes, at));
         damaged.add(name);
+    }
+
+    void remove(String name) throws IOException {
+        write(name, null);
+        stored.remove(name);
+        wasDamaged = true;
+        world.rules.objectLost();
     }
 
     byte[] read(String name) throws IOException {
@@ -274,6 +368,7 @@ final class ArchiveLocation {
     /** Changes an object behind the back of all members. Null removes it. */
     void write(String name, byte @Nullable [] bytes) throws IOException {
         if (bytes == null) {
+            archived.remove(name);
             open().delete(name);
         } else if (folder == null) {
             bucket.objects.put(name, bytes);

@@ -38,6 +38,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The committed entries of one cluster in the {@link ArchiveModel}, and the real store after each of them. */
 final class ArchiveLog {
@@ -46,6 +47,7 @@ final class ArchiveLog {
     final NavigableMap<Long, State> states = new TreeMap<>(); // by index
     final Map<ArchiveLog, Long> ancestors = new HashMap<>(); // with the last index that this log has of each
     long term;
+    int site; // decides the peer URLs
     private final ArchiveModel world;
     private final StorageEngine engine = new MapStorageEngine(Buckets.ALL);
     private final LogReplay store;
@@ -83,6 +85,7 @@ final class ArchiveLog {
     void descendFrom(ArchiveLog parent, long fork) {
         ancestors.putAll(parent.ancestors);
         ancestors.put(parent, fork);
+        site = parent.site;
     }
 
     /** Returns whether this log has the effect of an entry of a log. */
@@ -96,6 +99,17 @@ final class ArchiveLog {
 
     State at(long index) {
         return Objects.requireNonNull(states.get(index));
+    }
+
+    /** Returns the first write of a client after an index; null if there is none. A compaction changes no key. */
+    @Nullable
+    State firstWriteAfter(long index) {
+        return states.tailMap(index, false).values().stream()
+                .filter(state -> state.entry.type() == EntryType.NORMAL
+                        && !state.entry.data().isEmpty())
+                .filter(state -> !(Commands.decode(state.entry.data()).command() instanceof Command.Compaction))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns all rows that do not belong to Raft. */

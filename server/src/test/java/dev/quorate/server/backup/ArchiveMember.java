@@ -14,6 +14,7 @@ import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.LogSource;
+import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.config.BackupConfig;
 import dev.quorate.server.runtime.CountedMetrics;
 import dev.quorate.server.timeline.Lineage;
@@ -91,7 +92,7 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
                 .withLogInterval(ArchiveModel.LOG_INTERVAL);
         TimelineExchange exchange = new TimelineExchange(history, this, this, Runnable::run, world.random::nextLong);
         schedule = new BackupSchedule(
-                new BackupHost(config, this, exchange, this, metrics, world.turns, 300_000_000),
+                new BackupHost(config, this, exchange, this, metrics, world.turns, world.electionMillis * 1_000_000),
                 location.openFor(this),
                 this);
         if (place < cluster.members.size()) {
@@ -142,7 +143,7 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
 
     @Override
     public BackupOwner owner() {
-        return ArchiveModel.OWNER;
+        return ArchiveModel.ownerAt(cluster.log.site);
     }
 
     @Override

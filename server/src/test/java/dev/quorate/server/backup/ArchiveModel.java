@@ -12,8 +12,10 @@ import dev.quorate.raft.spi.EntryType;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.LogReplay;
 import dev.quorate.server.backup.ArchiveLocation.Fault;
+import dev.quorate.server.backup.ArchiveLocation.Stored;
 import dev.quorate.server.backup.ArchiveMember.Cluster;
 import dev.quorate.server.backup.ArchiveRestores.Restored;
+import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.SystemClock;
@@ -28,26 +30,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Clusters with real stores that archive their log in a bucket, a shared folder, or a folder for each member. A step is
  * one second. It draws faults of the location, the WAL, the disk and the clocks, leader changes, new keys, recoveries,
- * restores, rollbacks of all volumes, and clones. Each seed leaves some kinds of faults out, since they excuse others.
+ * restores, moves and failbacks, rollbacks of all volumes, and clones. It begins with a healthy phase, and ends with a
+ * fault that lasts for minutes. Each seed leaves some kinds of faults out, since they excuse others.
  * {@link ArchiveRules} checks what the members do, and {@link ArchiveRestores} what an operator gets back.
  */
 final class ArchiveModel {
     static final int SECONDS = 240;
     static final Duration LOG_INTERVAL = Duration.ofSeconds(3);
     static final SnapshotFormat FORMAT = new RowFiles();
-    static final BackupOwner OWNER = BackupOwner.of("token", List.of("http://m1.invalid:2380"));
+    static final BackupOwner OWNER = ownerAt(0);
 
-    /** Two ticks for a new leader, and two uploads. */
-    private static final int PROGRESS_SECONDS = 12;
+    /** Four ticks for a new leader, and two uploads. */
+    static final int PROGRESS_SECONDS = 14;
 
     /** The longest pause between two attempts at a full backup. */
     private static final int RETRY_SECONDS = 300;
@@ -62,6 +67,7 @@ final class ArchiveModel {
     final Duration interval;
     final int retention;
     final int sliceEntries;
+    final long electionMillis;
     final boolean wrongClocks;
     long nowMillis;
     boolean ambiguous; // whether the last history need not continue all others
@@ -92,6 +98,7 @@ final class ArchiveModel {
         interval = Duration.ofSeconds(oneIn(2) ? 40 : 3600);
         retention = 1 + random.nextInt(3);
         sliceEntries = oneIn(3) ? 4 : 1000;
+        electionMillis = oneIn(2) ? 300 : 1000;
         wrongClocks = oneIn(4);
         damages = oneIn(3);
         disasters = oneIn(2);
@@ -113,6 +120,14 @@ final class ArchiveModel {
                 DurableFiles.deleteTree(work);
             }
         }
+    }
+
+    static BackupOwner ownerAt(int site) {
+        return BackupOwner.of("token", List.of("http://m1.site" + site + ".invalid:2380"));
+    }
+
+    ArchiveMember leader() {
+        return running.get(0).leader();
     }
 
     long nextSerial() {
@@ -142,6 +157,7 @@ final class ArchiveModel {
         try {
             ArchiveLog log = new ArchiveLog(this, new MapStorageEngine(Buckets.ALL), firstEntry(), 0);
             start(new Cluster(log), Ancestry.NONE);
+            stayHealthy(seconds / 4);
             for (int second = 0; second < seconds; second++) {
                 disturbLocation(locations.get(random.nextInt(locations.size())));
                 disturbMember(running.get(random.nextInt(running.size())));
@@ -152,6 +168,10 @@ final class ArchiveModel {
                 }
             }
             checkProgress();
+            if (seconds == SECONDS) {
+                lastingFault();
+                checkProgress();
+            }
             checkBounds();
             return events;
         } finally {
@@ -185,6 +205,7 @@ final class ArchiveModel {
         }
         turns.runDue(nowMillis);
         running.forEach(cluster -> rules.checkGauge(cluster.leader()));
+        rules.checkAlarm(running.get(0));
         require(true, "", "");
     }
 
@@ -192,16 +213,148 @@ final class ArchiveModel {
         return nowMillis + 1000L * (1 + random.nextInt(20));
     }
 
+    /** Leader changes, restarts and idle hours are no fault. */
+    private void stayHealthy(int seconds) throws IOException {
+        Cluster cluster = running.get(0);
+        for (int second = 0; second < seconds; second++) {
+            int place = random.nextInt(3);
+            if (second > 10 && oneIn(8)) {
+                if (oneIn(2)) {
+                    restart(cluster, place);
+                }
+                elect(cluster, place);
+            }
+            if (second % 20 == 19 && rules.isComplete(leader())) {
+                nowMillis += interval.toMillis() / 2;
+                step(false);
+            }
+            step(second % 20 < 12);
+            rules.checkHealthy(cluster);
+        }
+    }
+
     // ---------------------------------------------------------------- faults
+
+    private void lastingFault() throws IOException {
+        switch (random.nextInt(6)) {
+            case 0 ->
+                changeLeaders(List.of(Fault.NONE, Fault.NONE, Fault.READ_ONLY, Fault.UPLOADS_HANG)
+                        .get(random.nextInt(4)));
+            case 1 ->
+                restartAll(
+                        List.of(Fault.READ_ONLY, Fault.UPLOADS_HANG, Fault.DOWN).get(random.nextInt(3)));
+            case 2 -> loseObjects();
+            case 3 -> restoreRepeatedly();
+            case 4 -> moveAndFailBack();
+            default -> loseAgainDuringTheFirstBackup();
+        }
+    }
+
+    private void setFault(Fault fault) {
+        locations.forEach(location -> location.fault = fault);
+    }
+
+    private void changeLeaders(Fault fault) throws IOException {
+        setFault(fault);
+        Cluster cluster = running.get(0);
+        for (int second = 0; second < ArchiveRules.ALARM_SECONDS + 30; second++) {
+            if (second % 3 == 0) {
+                elect(cluster, (cluster.leader + 1) % 3);
+            }
+            step(true);
+            if (fault == Fault.NONE && locations.size() == 1 && !locations.get(0).wasDamaged && !rules.hasCopies()) {
+                require(
+                        rules.lagSeconds(cluster) <= 2 * LOG_INTERVAL.toSeconds() + 2,
+                        ArchiveRules.AT_ONCE,
+                        rules.lagSeconds(cluster));
+            }
+        }
+        events.add("leaders changed");
+    }
+
+    private void restartAll(Fault fault) throws IOException {
+        setFault(fault);
+        Cluster cluster = running.get(0);
+        for (int second = 0; second < ArchiveRules.ALARM_SECONDS + 60; second++) {
+            if (second % 25 == 0) {
+                IntStream.range(0, 3).forEach(place -> restart(cluster, place));
+                elect(cluster, random.nextInt(3));
+            }
+            step(true);
+        }
+        events.add("restart loop");
+    }
+
+    /** Deletes all objects, or one that the latest state needs. */
+    private void loseObjects() throws IOException {
+        ArchiveLocation location = leader().location;
+        long timeline = Timelines.idOf(leader().history.get());
+        List<Stored> segments = location.segments(timeline);
+        Stored record = location.backups().stream()
+                .filter(backup -> backup.history() == timeline)
+                .max(Comparator.comparingLong(Stored::last))
+                .orElseThrow();
+        List<String> names = switch (random.nextInt(4)) {
+            case 0 -> List.of(record.name());
+            case 1 -> List.of(record.backup());
+            case 2 ->
+                segments.stream()
+                        .skip(Math.max(0, segments.size() - 2))
+                        .limit(1)
+                        .map(Stored::name)
+                        .toList();
+            default -> List.copyOf(location.stored.keySet());
+        };
+        for (String name : names) {
+            location.remove(name);
+        }
+        for (int second = 0; second < 2 * ArchiveRules.ALARM_SECONDS + 30; second++) {
+            step(true);
+        }
+        events.add("objects lost");
+    }
+
+    /** Members without volumes restore themselves at each startup. */
+    private void restoreRepeatedly() throws IOException {
+        for (int round = 0; round < 3 * retention + 2; round++) {
+            restore(running.get(0), running.get(0).log.site);
+            for (int second = 0; second < 8; second++) {
+                step(second < 2);
+            }
+        }
+        events.add("restore loop");
+    }
+
+    private void moveAndFailBack() throws IOException {
+        for (int move = 0; move < 3; move++) {
+            restore(running.get(0), 1 - running.get(0).log.site);
+            for (int second = 0; second < PROGRESS_SECONDS; second++) {
+                step(true);
+            }
+        }
+    }
+
+    private void loseAgainDuringTheFirstBackup() throws IOException {
+        setFault(Fault.BACKUPS_HANG);
+        restore(running.get(0), running.get(0).log.site);
+        boolean writes = !oneIn(3);
+        for (int second = 0; second < PROGRESS_SECONDS; second++) {
+            step(writes);
+        }
+        restore(running.get(0), running.get(0).log.site);
+        events.add("lost again");
+    }
 
     private void disturbLocation(ArchiveLocation location) throws IOException {
         if (oneIn(15 / locations.size())) {
-            location.fault = oneIn(2) ? Fault.NONE : Fault.values()[random.nextInt(Fault.values().length)];
+            location.fault = oneIn(2) ? Fault.NONE : Fault.values()[random.nextInt(Fault.FULL.ordinal() + 1)];
             location.fault = location.fault == Fault.FULL && location.folder == null ? Fault.FLAKY : location.fault;
             location.capacity = location.stored.size();
         }
         if (damages && oneIn(40)) {
             location.damage();
+        } else if (damages && oneIn(100)) {
+            location.archiveOldest();
         }
         if (oneIn(60) && turns.isIdle() && nowMillis > 0) { // until the next backup, or the next check of the space
             nowMillis += oneIn(2) ? interval.toMillis() : 60_000;
@@ -226,7 +379,7 @@ final class ArchiveModel {
             case 3, 4 -> {
                 key += oneIn(3) ? 1 : 0;
                 oldestKey = oneIn(4) ? Math.max(1, key) : oldestKey;
-                new ArchiveMember(this, cluster, place, member.id, member.history.get(), member.dropped);
+                restart(cluster, place);
                 if (member == leader) {
                     elect(cluster, place);
                 }
@@ -253,6 +406,11 @@ final class ArchiveModel {
         return id != 0 && cluster.members.stream().allMatch(member -> Timelines.idOf(member.history.get()) == id);
     }
 
+    private void restart(Cluster cluster, int place) {
+        ArchiveMember member = cluster.members.get(place);
+        new ArchiveMember(this, cluster, place, member.id, member.history.get(), member.dropped);
+    }
+
     private void elect(Cluster cluster, int place) {
         if (cluster.members.get(place).isConnected()) {
             cluster.leader = place;
@@ -276,7 +434,7 @@ final class ArchiveModel {
         if (disasters && dice == 0 && hasAgreed(production)) {
             recover(production);
         } else if (disasters && dice == 1) {
-            restore(production);
+            restore(production, oneIn(2) ? production.log.site : random.nextInt(2));
         } else if (copies && dice < 6 && hasAgreed(production)) {
             saved = new Volumes(
                     production.log,
@@ -336,15 +494,21 @@ final class ArchiveModel {
         events.add("recovered");
     }
 
-    private void restore(Cluster old) throws IOException {
-        Restored restored = restores.bootstrap();
+    /**
+     * Loses the cluster, and restores it at a site. To move, the operator may also fetch a file, which has no record.
+     */
+    private void restore(Cluster old, int site) throws IOException {
+        Restored restored =
+                site != old.log.site && oneIn(2) ? restores.fetchForMove(old.leader()) : restores.bootstrap(site);
         if (restored != null) {
+            events.add(site == old.log.site ? "restored" : "moved");
             Cluster next =
                     new Cluster(new ArchiveLog(this, restored.rows(), firstEntry(), raised(restored.revision())));
             next.log.descendFrom(restored.log(), restored.index());
+            next.log.site = site;
+            ambiguous |= site != old.log.site;
             stop(old);
             start(next, restored.history());
-            events.add("restored");
         }
     }
 
@@ -358,7 +522,7 @@ final class ArchiveModel {
 
     private void checkProgress() throws IOException {
         List.copyOf(running.subList(1, running.size())).forEach(this::stop);
-        locations.forEach(location -> location.fault = Fault.NONE);
+        setFault(Fault.NONE);
         for (ArchiveMember member : running.get(0).members) {
             member.clockErrorMillis = 0;
             member.slowDiskUntil = 0;
@@ -378,7 +542,7 @@ final class ArchiveModel {
                 oldestKey = 1; // the operator gives it all keys
                 Cluster cluster = running.get(0);
                 int place = cluster.members.indexOf(leader);
-                new ArchiveMember(this, cluster, place, leader.id, leader.history.get(), leader.dropped);
+                restart(cluster, place);
                 elect(cluster, place);
                 checkProgress();
                 return;

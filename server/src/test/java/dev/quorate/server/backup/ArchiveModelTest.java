@@ -47,6 +47,8 @@ class ArchiveModelTest {
                         "restored",
                         "remedy followed",
                         "moved away",
+                        "timeline chosen",
+                        "alarm",
                         "ancestor's log deleted");
     }
 }

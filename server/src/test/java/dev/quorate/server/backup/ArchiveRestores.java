@@ -16,7 +16,12 @@ import dev.quorate.server.backup.ArchiveLocation.Stored;
 import dev.quorate.server.backup.BackupTimelines.Span;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.state.BackupChoice;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.backup.state.TimelineSelection;
 import dev.quorate.server.timeline.Ancestry;
+import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import dev.quorate.server.timeline.TimelineState;
 import dev.quorate.server.transfer.StoreReplacement;
@@ -37,14 +42,19 @@ final class ArchiveRestores {
     private static final String REAL = "a restore gives a state that the cluster had";
     private static final String EARLY = "a restore by time has no later write";
     private static final String OLDER = "a restore never gives an older state silently";
+    private static final String PASSING = "only damage gets the advice to restore an earlier state";
+    private static final String HIDDEN = "no filter hides a later timeline";
     private static final String REMEDY = "the error of a restore has a remedy that works";
 
     private static final Pattern REVISION = Pattern.compile("--timeline=(\\w+) --rev=(\\d+)");
     private static final Pattern HISTORY = Pattern.compile("(?:choose one of |--timeline=)(\\w+)");
+    private static final Pattern SETTING = Pattern.compile("To restore [^']*'[^#]*(#timelines=[^']+)'");
     private static final Pattern SEGMENTS = Pattern.compile("move away (\\S+) and the later names");
     private static final Pattern BACKUP = Pattern.compile("(\\S*/backup-\\S+\\w).*[Mm]ove (it|the other backups) away");
 
     private final ArchiveModel world;
+    private TimelineSelection leftOver = TimelineSelection.NONE;
+    private final RestoreContext patient = new RestoreContext((cause, failures) -> {}, Runnable::run);
 
     /** @param history of a cluster that is restored from it */
     record Restored(ArchiveLog log, long id, long index, long revision, StorageReader rows, TimelineState history) {}
@@ -65,7 +75,10 @@ final class ArchiveRestores {
             return;
         }
         Span span = all.spans().get(world.random.nextInt(all.spans().size()));
-        follow(location, () -> checkLatest(location, fetch(location, any -> any.latest(null))), 0);
+        follow(
+                location,
+                () -> checkLatest(location, fetch(location, any -> any.latest(null)), TimelineSelection.NONE),
+                0);
 
         long first = all.spans().get(0).first().millis();
         long millis = world.oneIn(3)
@@ -84,7 +97,7 @@ final class ArchiveRestores {
             world.require(!sound, "each revision of a span can be restored", FailureText.of(e));
         }
         if (world.oneIn(3)) {
-            bootstrap();
+            bootstrap(world.oneIn(2) ? world.leader().cluster.log.site : world.random.nextInt(2));
         }
     }
 
@@ -119,6 +132,7 @@ final class ArchiveRestores {
         } catch (SnapshotException e) {
             String error = FailureText.of(e);
             world.require(depth < 12, REMEDY, error);
+            world.require(!error.contains("request rate"), PASSING, error);
             Matcher revision = REVISION.matcher(error);
             Matcher history = HISTORY.matcher(error);
             if (revision.find()) {
@@ -129,10 +143,18 @@ final class ArchiveRestores {
             } else if (history.find()) {
                 long id = Long.parseUnsignedLong(history.group(1), 16);
                 follow(location, () -> fetch(location, any -> any.latest(new TimelineId(id))), depth);
-            } else if (!error.contains(" does not have ")) {
+            } else if (!error.contains(" does not have ") && !isArchived(error)) {
                 world.require(moveAway(error, () -> follow(location, attempt, depth + 1)), REMEDY, error);
             }
         }
+    }
+
+    /** Such an object is intact, so the error must not advise an earlier state. */
+    private boolean isArchived(String error) {
+        world.require(!error.contains("request rate"), PASSING, error);
+        boolean archived = error.contains("archive storage class") && error.contains("readable");
+        world.require(!archived || !error.contains("--rev="), PASSING, error);
+        return archived;
     }
 
     /** Moves away what an error names, tries again, and puts it back. Returns false if it names nothing. */
@@ -171,18 +193,34 @@ final class ArchiveRestores {
 
     /** Does what empty seeds do with {@code --initial-snapshot}. Returns null if they wait. */
     @Nullable
-    Restored bootstrap() throws IOException {
-        return bootstrap(0);
+    Restored bootstrap(int site) throws IOException {
+        return bootstrap(ArchiveModel.ownerAt(site), leftOver, 0);
     }
 
-    private @Nullable Restored bootstrap(int depth) throws IOException {
+    /** Fetches the latest state of a cluster to a file, from which seeds start. Returns null if that fails. */
+    @Nullable
+    Restored fetchForMove(ArchiveMember leader) throws IOException {
+        try {
+            if (leader.history.get() instanceof Timeline timeline) {
+                Restored file = fetch(leader.location, any -> any.latest(timeline.id()));
+                return new Restored(file.log, file.id, file.index, file.revision, file.rows, Ancestry.RESTORED);
+            }
+            return null;
+        } catch (SnapshotException e) {
+            return null;
+        }
+    }
+
+    private @Nullable Restored bootstrap(BackupOwner owner, TimelineSelection selection, int depth) throws IOException {
         try {
             List<KnownSnapshot> files = new ArrayList<>();
             List<InitialSnapshots> seeds = new ArrayList<>(); // of each file
             for (ArchiveLocation location : world.locations) {
-                InitialSnapshots seed = location.folder == null
-                        ? new InitialSnapshots(location.open(), null, ArchiveModel.FORMAT, ArchiveModel.OWNER)
-                        : new InitialSnapshots(location.folder, null, ArchiveModel.FORMAT, ArchiveModel.OWNER);
+                InitialSnapshots seed = new InitialSnapshots(
+                        location.folder,
+                        location.openThrottled(),
+                        null,
+                        Timelines.search(ArchiveModel.FORMAT, owner, selection, patient));
                 List<KnownSnapshot> found = seed.find();
                 world.require(
                         !found.isEmpty() || location.backups().isEmpty(),
@@ -191,29 +229,66 @@ final class ArchiveRestores {
                 files.addAll(found);
                 found.forEach(file -> seeds.add(seed));
             }
-            if (files.stream().noneMatch(KnownSnapshot::isRestorable)) {
+            if (files.stream().noneMatch(KnownSnapshot::isOffered)) {
                 return null;
             }
-            BackupChoice choice = BackupChoice.among(files, ArchiveModel.OWNER);
+            BackupChoice choice = BackupChoice.among(files, owner, selection);
             KnownSnapshot chosen = choice.snapshot();
+            List<String> settings = SETTING.matcher(choice.choices())
+                    .results()
+                    .map(found -> found.group(1))
+                    .toList();
+            if (!settings.isEmpty()) {
+                return choose(
+                        owner,
+                        settings.get(world.oneIn(4) ? world.random.nextInt(settings.size()) : 0),
+                        selection,
+                        depth);
+            }
             if (chosen == null || chosen.origin() == null) {
                 return null;
             }
             RestorePoint point = seeds.get(choice.index()).pointOf(chosen);
             Restored restored = restore(point, chosen);
-            world.locations.forEach(location -> checkLatest(location, restored));
+            for (ArchiveLocation location : world.locations) {
+                checkLatest(location, restored, selection);
+                checkSuccessors(location, restored, selection);
+            }
             return restored;
         } catch (SnapshotException e) {
             String error = FailureText.of(e);
             boolean unrecorded = error.contains("Make the record readable");
-            world.require(depth < 12 && (unrecorded || moveAway(error, () -> bootstrap(depth + 1))), REMEDY, error);
+            world.require(
+                    depth < 12
+                            && (unrecorded
+                                    || isArchived(error)
+                                    || moveAway(error, () -> bootstrap(owner, selection, depth + 1))),
+                    REMEDY,
+                    error);
             return null;
         }
     }
 
+    /** Restarts the seeds with a setting that they have printed. The operator may leave it in place. */
+    private @Nullable Restored choose(BackupOwner owner, String setting, TimelineSelection before, int depth)
+            throws IOException {
+        TimelineSelection next = TimelineSelection.parse("location" + setting);
+        world.require(!next.equals(before) && depth < 12, REMEDY, setting);
+        Restored restored = bootstrap(owner, next, depth + 1);
+        world.require(
+                restored != null
+                        ? new TimelineId(restored.id).equals(next.chosen())
+                        : world.locations.stream().anyMatch(location -> location.wasDamaged) || world.rules.hasCopies(),
+                REMEDY,
+                setting);
+        leftOver = world.oneIn(3) ? next : TimelineSelection.NONE;
+        world.events.add("timeline chosen");
+        return restored;
+    }
+
     private Restored fetch(ArchiveLocation location, Function<BackupTimelines, RestorePoint> choice)
             throws IOException {
-        return restore(choice.apply(new BackupTimelines(location.open())), null);
+        return restore(choice.apply(new BackupTimelines(location.openThrottled(), patient, List.of())), null);
     }
 
     private void fetchRevision(ArchiveLocation location, long history, long revision) throws IOException {
@@ -262,8 +337,11 @@ final class ArchiveRestores {
 
     // ---------------------------------------------------------------- what a restore must have
 
-    private void checkLatest(ArchiveLocation location, Restored restored) {
+    private void checkLatest(ArchiveLocation location, Restored restored, TimelineSelection selection) {
         for (Stored backup : location.backups()) {
+            if (isExcluded(backup, selection)) {
+                continue;
+            }
             long reach = ArchiveRules.reach(location, backup, true);
             if (backup.history() == restored.id && backup.log() == restored.log) {
                 for (Stored segment : reach > 0 ? location.segments(restored.id) : List.<Stored>of()) {
@@ -271,12 +349,29 @@ final class ArchiveRestores {
                 }
                 world.require(reach <= restored.index || world.rules.isShared(restored.id), OLDER, backup);
             } else if (!world.rules.hasCopies() && reach > 0) {
-                world.require(
-                        backup.log() == restored.log ? reach <= restored.index : !isLater(backup, restored),
-                        OLDER,
-                        backup);
+                boolean onlyClocksTell = world.wrongClocks && backup.log().site != restored.log.site;
+                world.require(backup.log() != restored.log || reach <= restored.index, OLDER, backup);
+                world.require(!isLater(backup, restored) || onlyClocksTell, HIDDEN, backup);
             }
         }
+    }
+
+    /** Segments count too, if they have a write of a client. */
+    private void checkSuccessors(ArchiveLocation location, Restored restored, TimelineSelection selection) {
+        for (Stored object : location.stored.values()) {
+            if (object.isSegment()
+                    && !isExcluded(object, selection)
+                    && isLater(object, restored)
+                    && !world.rules.hasCopies()
+                    && !world.wrongClocks) {
+                ArchiveLog.State write = object.log().firstWriteAfter(object.first() - 1);
+                world.require(write == null || write.entry().index() > object.last(), HIDDEN, object.name());
+            }
+        }
+    }
+
+    private static boolean isExcluded(Stored object, TimelineSelection selection) {
+        return selection.excluded().contains(new TimelineId(object.history()));
     }
 
     private static boolean isLater(Stored backup, Restored restored) {

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.backup;
 
-import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.server.backup.ArchiveLocation.Stored;
+import dev.quorate.server.backup.ArchiveMember.Cluster;
 import dev.quorate.server.backup.store.BackupName;
+import dev.quorate.server.timeline.TimelineId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,6 +16,14 @@ import java.util.Set;
 /** What the members of the {@link ArchiveModel} may do, stated in terms of the logs that wrote each object. */
 final class ArchiveRules {
     static final String PROGRESS = "after the faults, the archive soon has the latest write";
+    static final String AT_ONCE = "a new leader archives at once";
+    /** The log interval and two minutes. */
+    static final int ALARM_SECONDS = 123;
+
+    private static final String ALARM = "writes that cannot be restored are reported";
+    private static final String HEALTHY = "a healthy cluster reports nothing";
+    private static final String RECORD = "a timeline stores its record before its first segment";
+    private static final String PAST = "extra backups never shorten the past";
     private static final String WRITER = "an object says who wrote it";
     private static final String OWNER = "a history deletes only its own objects";
     private static final String GAUGE = "the gauge and the problem show the writes that cannot be restored";
@@ -26,10 +35,13 @@ final class ArchiveRules {
     private final Map<Long, List<ArchiveLog>> writers = new HashMap<>(); // by history
     private final Set<Long> shared = new HashSet<>(); // histories whose volumes were copied
     private final Map<ArchiveLog, Long> firstMillis = new HashMap<>(); // of the first backup of each log
-    private final Set<Pruned> pruned = new HashSet<>();
+    private final Set<Place> pruned = new HashSet<>(); // of which the retention has deleted a backup
+    private final Set<Place> recorded = new HashSet<>();
+    private int silentSeconds; // for which an alarm has been due
+    private int secondsSinceLoss = ALARM_SECONDS;
 
-    /** Retention has deleted a backup of a history. */
-    private record Pruned(ArchiveLocation location, long history) {}
+    /** A timeline in a location. */
+    private record Place(ArchiveLocation location, long history) {}
 
     ArchiveRules(ArchiveModel world) {
         this.world = world;
@@ -61,15 +73,23 @@ final class ArchiveRules {
                 .orElse(Long.MAX_VALUE);
     }
 
-    void written(Stored object) {
+    void written(ArchiveLocation location, Stored object) {
         if (object.history() != 0) {
+            if (object.isTimelineRecord()) {
+                recorded.add(new Place(location, object.history()));
+            }
             List<ArchiveLog> logs = writers.computeIfAbsent(object.history(), any -> new ArrayList<>());
             if (!logs.contains(object.log())) {
                 logs.add(object.log());
             }
+            world.require(
+                    !object.isSegment() || recorded.contains(new Place(location, object.history())),
+                    RECORD,
+                    object.name());
             world.require(logs.size() == 1 || isShared(object.history()), WRITER, object.name());
-            firstMillis.merge(object.log(), object.isSegment() ? Long.MAX_VALUE : object.millis(), Math::min);
-            backupsWritten += object.isSegment() ? 0 : 1;
+            boolean isBackup = !object.isSegment() && !object.isTimelineRecord();
+            firstMillis.merge(object.log(), isBackup ? object.millis() : Long.MAX_VALUE, Math::min);
+            backupsWritten += isBackup ? 1 : 0;
         }
     }
 
@@ -107,20 +127,74 @@ final class ArchiveRules {
         return member.metrics.value("quorate_backup_log_unarchived_seconds");
     }
 
+    /** Returns the age of the oldest write of a client that no location has the objects for. */
+    long lagSeconds(Cluster cluster) {
+        long restorable = world.locations.stream()
+                .flatMapToLong(location -> location.backups().stream()
+                        .filter(backup -> backup.log() == cluster.log)
+                        .mapToLong(backup -> reach(location, backup, false)))
+                .max()
+                .orElse(cluster.log.states.firstKey());
+        ArchiveLog.State oldest = cluster.log.firstWriteAfter(restorable);
+        return oldest == null ? 0 : (world.nowMillis - oldest.sentMillis()) / 1000;
+    }
+
     void checkGauge(ArchiveMember leader) {
-        double gauge = gauge(leader);
-        boolean problem = leader.schedule.problems().stream()
-                .anyMatch(any -> any.code().equals(ProblemCode.BACKUP_LOG.of("").code()));
-        world.require(problem == (gauge >= 60), GAUGE, gauge);
-        var oldest = leader.cluster.log.states.higherEntry(restorable(leader));
-        if (oldest != null && !leader.location.wasDamaged && !hasCopies()) {
-            long seconds = (world.nowMillis - Math.max(oldest.getValue().sentMillis(), leader.leaderSince)) / 1000;
-            world.require(gauge >= seconds - 1, GAUGE, gauge + " instead of " + seconds);
+        if (world.locations.stream().noneMatch(location -> location.wasDamaged) && !hasCopies() && !world.wrongClocks) {
+            long seconds = Math.min(lagSeconds(leader.cluster), (world.nowMillis - leader.leaderSince) / 1000);
+            world.require(gauge(leader) >= seconds - 1, GAUGE, gauge(leader) + " instead of " + seconds);
         }
+    }
+
+    void objectLost() {
+        secondsSinceLoss = 0;
+    }
+
+    /** A member that has just started or become the leader needs some seconds to find out. */
+    void checkAlarm(Cluster cluster) {
+        boolean due = ++secondsSinceLoss > ALARM_SECONDS
+                && lagSeconds(cluster) > ALARM_SECONDS
+                && !hasCopies()
+                && !world.wrongClocks;
+        boolean reported = cluster.members.stream()
+                .anyMatch(member -> !member.schedule.problems().isEmpty());
+        silentSeconds = due && !reported ? silentSeconds + 1 : 0;
+        world.require(silentSeconds <= 35, ALARM, lagSeconds(cluster));
+        if (due && reported) {
+            world.events.add("alarm");
+        }
+    }
+
+    void checkHealthy(Cluster cluster) {
+        for (ArchiveMember member : cluster.members) {
+            world.require(member.schedule.problems().isEmpty(), HEALTHY, member.schedule.problems());
+        }
+    }
+
+    /** A backup that restores a moment of the promised past goes only if there are too many. */
+    private void checkPast(ArchiveLocation location, Stored deleted) {
+        long start = BackupModel.START + world.nowMillis - (world.retention - 1) * world.interval.toMillis();
+        List<Stored> all = location.backups();
+        world.require(
+                location.wasFull
+                        || location.wasDamaged
+                        || !location.latecomers.isEmpty()
+                        || world.wrongClocks
+                        || hasCopies()
+                        || all.size() > 3L * world.retention
+                        || unrecorded(location) > 0
+                        || all.stream().anyMatch(other -> replaces(other, deleted) && other.millis() <= start + 30_000),
+                PAST,
+                deleted.name());
     }
 
     void checkDeletion(ArchiveMember member, ArchiveLocation location, Stored object) {
         ArchiveLog own = member.cluster.log;
+        if (object.isTimelineRecord()) {
+            boolean rewritten = member.history.get().is(new TimelineId(object.history()));
+            world.require(rewritten || location.segments(object.history()).isEmpty(), NEEDED, object.name());
+            return;
+        }
         Stored described = location.stored.getOrDefault(BackupName.recordOf(object.name()), object);
         if (isShared(described.history())
                 && (object.isSegment() || Timelines.idOf(member.history.get()) != described.history())) {
@@ -135,7 +209,8 @@ final class ArchiveRules {
                                 || location.backups().stream().anyMatch(other -> replaces(other, described)),
                         "a backup with a record is deleted only after a later one",
                         object.name());
-                pruned.add(new Pruned(location, described.history()));
+                checkPast(location, described);
+                pruned.add(new Place(location, described.history()));
             }
             return;
         }
@@ -179,7 +254,7 @@ final class ArchiveRules {
         for (Stored object : location.stored.values()) {
             if (object.history() == history && object.isSegment()) {
                 world.require(object.last() > oldest, BOUNDED, object.name());
-            } else if (pruned.contains(new Pruned(location, object.history()))
+            } else if (pruned.contains(new Place(location, object.history()))
                     && location.backups().stream().noneMatch(backup -> backup.history() == object.history())) {
                 world.require(
                         location.wasDamaged || !location.latecomers.isEmpty() || isShared(object.history()),

@@ -6,14 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.state.BackupContent;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.backup.store.BackupBucket;
 import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class BackupBucketTest extends BackupStoreContract {
     private final MemoryBucket bucket = new MemoryBucket(1);
@@ -62,9 +69,29 @@ class BackupBucketTest extends BackupStoreContract {
         addBackup(10, true);
         BackupStore former = new BackupBucket(new MemoryBucket(10), null);
         assertThat(former.locate("")).isEqualTo(store(1).locate(""));
-        assertThat(new InitialSnapshots(former, store(1), new TextSnapshots(), ArchiveModel.OWNER).find())
+        assertThat(new InitialSnapshots(
+                                null, former, store(1), Timelines.search(new TextSnapshots(), ArchiveModel.OWNER))
+                        .find())
                 .extracting(KnownSnapshot::revision)
                 .containsExactly(10L);
+    }
+
+    @Test
+    void downloadsAnObjectOnceForTwoReads(@TempDir Path work) throws IOException {
+        String name = put(store(1), "content");
+        BackupStore spooled = store(1).keepingDownloads(work.resolve("spool"));
+        assertThat(spooled.get(name)).hasContent("content");
+        disconnect();
+        assertThat(spooled.get(name)).hasContent("content");
+        assertThat(work.resolve("spool")).isEmptyDirectory();
+    }
+
+    @Test
+    void reportsATruncatedObjectAsDamaged() throws IOException {
+        String name = put(store(1), "content");
+        byte[] bytes = Objects.requireNonNull(bucket.objects.get(name));
+        bucket.objects.put(name, Arrays.copyOf(bytes, bytes.length - 9));
+        assertThatThrownBy(() -> store(1).get(name).readAllBytes()).isInstanceOf(BackupStore.DamagedException.class);
     }
 
     private void addBackup(long index, boolean scheduled) throws IOException {

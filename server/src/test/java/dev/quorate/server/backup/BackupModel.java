@@ -5,6 +5,11 @@ import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.server.backup.ModelCluster.Node;
 import dev.quorate.server.backup.ModelVolume.Written;
+import dev.quorate.server.backup.state.BackupChoice;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.backup.state.TimelineSelection;
 import dev.quorate.server.backup.store.BackupName;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
@@ -185,6 +190,7 @@ final class BackupModel {
             case 11 -> saveAsEarlierRelease(old);
             case 12 -> export(old);
             case 13, 14 -> running.retainAll(List.of(running.get(0)));
+            case 15 -> addClone(bootstrap(10 + (int) nextSerial(), old.token));
             default -> {}
         }
         if (next != null) {
@@ -293,14 +299,15 @@ final class BackupModel {
         try {
             for (ModelVolume volume : volumes) {
                 Path setting = named == null ? volume.folder : named;
-                files.addAll(new InitialSnapshots(setting, volume, new TextSnapshots(), seeds).find());
+                files.addAll(
+                        new InitialSnapshots(setting, volume, Timelines.search(new TextSnapshots(), seeds)).find());
             }
         } catch (SnapshotException e) {
             rules.checkRefusal(e);
             return null;
         }
         KnownSnapshot chosen = files.stream().anyMatch(KnownSnapshot::isRestorable)
-                ? BackupChoice.among(files, seeds).snapshot()
+                ? BackupChoice.among(files, seeds, TimelineSelection.NONE).snapshot()
                 : null;
         rules.checkChoice(chosen, files.isEmpty(), named, site, token);
         return chosen;

@@ -6,6 +6,9 @@ import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.ModelCluster.Node;
 import dev.quorate.server.backup.ModelVolume.Written;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.backup.store.BackupName;
 import dev.quorate.server.timeline.io.TimelineFile;
 import java.io.IOException;
@@ -187,7 +190,10 @@ final class BackupRules {
         long own = volume.files.values().stream()
                 .filter(file -> file.historyId() == id && file.scheduled() && !file.corrupt())
                 .count();
-        require(own <= cluster.retention || !(saved || full) || volume.immutable || damaged, RETENTION, own);
+        require(
+                own <= (saved ? 3L : 1L) * cluster.retention || !(saved || full) || volume.immutable || damaged,
+                RETENTION,
+                own);
     }
 
     private boolean hasDamagedFile() throws IOException {
@@ -227,7 +233,17 @@ final class BackupRules {
                     rivals.stream().map(Written::historyId).distinct().count() == 1
                             && rivals.get(0).historyId() != 0
                             && rivals.get(0).log().token.equals(token);
-            require(named == null ? !oneHistory : !rivals.isEmpty(), LATEST, "the seeds wait");
+            boolean mayHaveMoved = all.stream()
+                    .map(Written::log)
+                    .anyMatch(log -> log.site != site
+                            && !log.ancestors.isEmpty()
+                            && (log.token.equals(token)
+                                    || log.ancestors.keySet().stream().anyMatch(any -> any.site == site)));
+            boolean ofOtherSite = named != null && truthOf(named).log().site != site;
+            require(
+                    mayHaveMoved || ofOtherSite || (named == null ? !oneHistory : !rivals.isEmpty()),
+                    LATEST,
+                    "the seeds wait");
             world.events.add("waited");
             return;
         }
@@ -260,7 +276,10 @@ final class BackupRules {
         require(ExistingBackups.describe(volume, seeds).isPresent(), UNREADABLE, "without initial-snapshot");
         try {
             Path empty = Files.createDirectory(world.work.resolve("empty"));
-            require(false, UNREADABLE, new InitialSnapshots(empty, volume, new TextSnapshots(), seeds).find());
+            require(
+                    false,
+                    UNREADABLE,
+                    new InitialSnapshots(empty, volume, Timelines.search(new TextSnapshots(), seeds)).find());
         } catch (SnapshotException e) {
             world.events.add("unreadable");
         }

@@ -8,9 +8,14 @@ import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
+import dev.quorate.server.backup.segment.LogMark;
+import dev.quorate.server.backup.state.BackupContent;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.backup.store.BackupBucket;
 import dev.quorate.server.backup.store.BackupFolder;
 import dev.quorate.server.backup.store.BackupName;
@@ -26,6 +31,7 @@ import dev.quorate.server.timeline.TimelineStatus;
 import dev.quorate.server.timeline.io.TimelineExchange;
 import dev.quorate.server.timeline.io.TimelineFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -63,6 +69,7 @@ class BackupScheduleTest {
     private Instant now = Instant.parse("2026-05-01T06:00:00Z");
     private boolean recovered;
     private boolean leader;
+    private long applied;
     private Executor worker = Runnable::run;
     private List<Long> others = List.of(2L, 3L);
     private final List<Long> called = new ArrayList<>();
@@ -169,7 +176,7 @@ class BackupScheduleTest {
         schedule = new BackupSchedule(
                 new BackupHost(config, new Cluster(), exchange, clock, metrics, worker, TimeUnit.SECONDS.toNanos(1)),
                 store,
-                null);
+                Timelines.logAt(() -> new LogMark(applied, applied, now.toEpochMilli())));
     }
 
     private BackupSchedule schedule() {
@@ -200,7 +207,7 @@ class BackupScheduleTest {
     }
 
     private static TimelineStatus status(long lastMillis, boolean running) {
-        return new TimelineStatus(HISTORY, running, lastMillis, 0, SeenBackups.NONE);
+        return new TimelineStatus(HISTORY, running, lastMillis, 0, SeenBackups.NONE, 0, 0);
     }
 
     private void addBackup(String name, @Nullable Timeline writer) throws IOException {
@@ -523,6 +530,88 @@ class BackupScheduleTest {
         Files.delete(work.resolve("backups").resolve(OTHER));
         pass(Duration.ZERO);
         assertThat(work.resolve("backups").resolve(BackupName.recordOf(OTHER))).doesNotExist();
+    }
+
+    @Test
+    void aLeaderWithoutAnArchiveReportsItsLagAgainstTheInterval() {
+        leader = true;
+        pass(Duration.ZERO);
+        applied = 9;
+        pass(INTERVAL.minusMinutes(1));
+        assertThat(metrics.value("quorate_backup_lag_seconds")).isBetween(21_000.0, 21_600.0);
+        assertThat(schedule().problems()).isEmpty();
+
+        peers.put(3L, status(0, true)); // a former leader whose backup never ends
+        create();
+        pass(Duration.ofMinutes(3));
+
+        assertThat(schedule().problems())
+                .singleElement()
+                .matches(ProblemCode.BACKUP_OVERDUE::is)
+                .asString()
+                .contains("the writes since 2026-05-01T06:00");
+    }
+
+    @Test
+    void reportsAndReplacesABackupThatIsDeleted() throws IOException {
+        leader = true;
+        pass(Duration.ZERO);
+        List<Problem> whileWriting = new ArrayList<>();
+        duringWrite = () -> whileWriting.addAll(schedule().problems());
+        String lost = files().get(0);
+        Files.delete(work.resolve("backups").resolve(lost));
+
+        pass(Duration.ofMinutes(1));
+
+        assertThat(whileWriting)
+                .isNotEmpty()
+                .allMatch(problem -> problem.cause().contains("has lost the backup " + lost));
+        assertThat(files()).hasSize(1);
+        assertThat(schedule().problems()).isEmpty();
+    }
+
+    @Test
+    void aPeriodicCheckReadsNoRecordTwice() throws IOException {
+        List<String> read = new ArrayList<>();
+        MemoryBucket bucket = new MemoryBucket(10) {
+            @Override
+            public InputStream get(String name) throws IOException {
+                read.add(name);
+                return super.get(name);
+            }
+        };
+        upload(withKeys(bucket, 1), HISTORY);
+        createWith(withKeys(bucket, 1));
+        pass(Duration.ofMinutes(1));
+        assertThat(read).isNotEmpty();
+        read.clear();
+
+        pass(Duration.ofMinutes(1));
+
+        assertThat(read).isEmpty();
+    }
+
+    @Test
+    void keepsTheOldestTimelineThroughALoopOfRecoveries() {
+        leader = true;
+        pass(Duration.ZERO);
+        String first = files().get(0);
+        for (int i = 0; i < 10; i++) {
+            history.set(new Timeline(
+                    new TimelineId(100 + i),
+                    0,
+                    history.get().forkAt(new Position(1, 5)).seeing(new SeenBackups(Map.of(), now.toEpochMilli()))));
+            leader = false;
+            pass(Duration.ofMinutes(1));
+            leader = true;
+            pass(Duration.ZERO);
+        }
+        assertThat(count("success")).isEqualTo(11);
+        assertThat(files()).hasSize(6).contains(first);
+
+        pass(INTERVAL);
+        pass(INTERVAL);
+        assertThat(files()).hasSize(2);
     }
 
     @Test

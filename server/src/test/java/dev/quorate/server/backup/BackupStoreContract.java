@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.snapshot.ObjectStore.Item;
-import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.server.backup.segment.SegmentName;
 import dev.quorate.server.backup.store.BackupName;
 import dev.quorate.server.backup.store.BackupStore;
@@ -37,10 +36,10 @@ abstract class BackupStoreContract {
         assertThat(store(1).findAny()).isEmpty();
         String name = put(store(1), ROWS + "good");
         String record = BackupName.recordOf(name);
-        assertThat(store(2).getRecord(name)).isEmpty();
-        store(1).putRecord(name, Bytes.utf8("of an earlier backup"));
-        store(1).putRecord(name, Bytes.utf8("record"));
-        assertThat(store(2).getRecord(name)).contains(TextSnapshots.bytes("record"));
+        assertThat(store(2).getRecord(record)).isEmpty();
+        store(1).putRecord(record, Bytes.utf8("of an earlier backup"));
+        store(1).putRecord(record, Bytes.utf8("record"));
+        assertThat(store(2).getRecord(record)).contains(TextSnapshots.bytes("record"));
         assertThat(BackupName.millisOf(name)).isZero();
         assertThat(store(2).list()).extracting(Item::name).containsExactlyInAnyOrder(name, record);
         assertThat(store(2).get(name)).hasContent(ROWS + "good");
@@ -83,6 +82,9 @@ abstract class BackupStoreContract {
         assertThat(store(2).listArchive(SegmentName.FOLDER, ""))
                 .hasSize(4)
                 .allMatch(name -> SegmentName.parse(name) != null);
+        assertThat(store(2).nextInArchive(names.get(0))).contains(names.get(1));
+        assertThat(store(2).nextInArchive(SegmentName.prefix(new TimelineId(8)) + "~"))
+                .isEmpty();
         assertThat(store(2).get(names.get(0))).hasBinaryContent(new byte[] {7});
         assertThat(store(2).list()).extracting(Item::name).containsExactly(backup);
         store(2).delete(backup);
@@ -99,8 +101,8 @@ abstract class BackupStoreContract {
     @Test
     void failsToVerifyABackupThatItsRecordDoesNotDescribe() throws IOException {
         String name = put(store(1), ROWS + "good");
-        assertThatThrownBy(() -> store(2).verify(name, Bytes.utf8("another checksum")))
-                .isInstanceOfAny(IOException.class, SnapshotException.class);
+        assertThatThrownBy(() -> store(2).verify(name, Bytes.utf8("another checksum"), bytes -> {}))
+                .isInstanceOf(BackupStore.DamagedException.class);
     }
 
     @Test

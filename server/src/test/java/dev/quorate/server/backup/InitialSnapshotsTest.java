@@ -6,7 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.snapshot.SnapshotException;
-import dev.quorate.server.backup.KnownSnapshot.Kind;
+import dev.quorate.server.backup.state.BackupChoice;
+import dev.quorate.server.backup.state.BackupContent;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.backup.state.KnownSnapshot.Kind;
+import dev.quorate.server.backup.state.TimelineSelection;
 import dev.quorate.server.backup.store.BackupFolder;
 import dev.quorate.server.offline.BackupFetch;
 import dev.quorate.server.timeline.Ancestry;
@@ -46,7 +52,7 @@ class InitialSnapshotsTest {
     }
 
     private static List<KnownSnapshot> find(Path setting) {
-        return new InitialSnapshots(setting, null, new TextSnapshots(), SEEDS).find();
+        return new InitialSnapshots(setting, null, Timelines.search(new TextSnapshots(), SEEDS)).find();
     }
 
     private static KnownSnapshot known(Path file, Kind kind, long revision, Long... members) {
@@ -147,7 +153,7 @@ class InitialSnapshotsTest {
         backup(1, 3);
         Path corrupt = backup(2, OWN, 5, false, "bad");
         Path latest = backup(3, 9);
-        InitialSnapshots snapshots = new InitialSnapshots(folder, null, new TextSnapshots(), SEEDS);
+        InitialSnapshots snapshots = new InitialSnapshots(folder, null, Timelines.search(new TextSnapshots(), SEEDS));
         assertThat(snapshots.find()).containsExactly(known(latest, Kind.BACKUP, 9, OWN));
 
         Files.delete(latest);
@@ -183,15 +189,20 @@ class InitialSnapshotsTest {
                 0,
                 Ancestry.NONE.seeing(new SeenBackups(Map.of(new TimelineId(7), new Position(2, 20)), 0)));
         recorded(2, 5, empty);
-        assertThat(BackupChoice.among(find(folder), SEEDS).obstacle()).contains("name the latest file");
+        assertThat(BackupChoice.among(find(folder), SEEDS, TimelineSelection.NONE)
+                        .choices())
+                .contains("#timelines=7,-8", "#timelines=8,-7");
 
         Timeline forced = new Timeline(new TimelineId(9), 0, empty.forkAt(new Position(2, 5)));
         recorded(2, 6, forced);
-        assertThat(BackupChoice.among(find(folder), SEEDS).snapshot()).isNull();
+        assertThat(BackupChoice.among(find(folder), SEEDS, TimelineSelection.NONE)
+                        .snapshot())
+                .isNull();
 
         Path restored =
                 recorded(2, 5, new Timeline(empty.id(), 0, empty.ancestry().plus(Ancestry.RESTORED)));
-        assertThat(BackupChoice.among(find(folder), SEEDS).snapshot())
+        assertThat(BackupChoice.among(find(folder), SEEDS, TimelineSelection.NONE)
+                        .snapshot())
                 .returns(restored.toString(), KnownSnapshot::path);
     }
 
@@ -216,9 +227,11 @@ class InitialSnapshotsTest {
     void givesANamedCopyTheRecordOfItsOriginal() throws IOException {
         Path copy = Files.copy(recorded(1, 10), folder.resolve("copy.db"));
         List<KnownSnapshot> files = new InitialSnapshots(
-                        copy, new BackupFolder(folder, new TextSnapshots()), new TextSnapshots(), SEEDS)
+                        copy,
+                        new BackupFolder(folder, new TextSnapshots()),
+                        Timelines.search(new TextSnapshots(), SEEDS))
                 .find();
-        assertThat(BackupChoice.among(files, SEEDS).snapshot())
+        assertThat(BackupChoice.among(files, SEEDS, TimelineSelection.NONE).snapshot())
                 .returns(copy.toString(), KnownSnapshot::path)
                 .returns(new TimelineId(7), KnownSnapshot::timelineId);
     }
@@ -226,8 +239,8 @@ class InitialSnapshotsTest {
     @Test
     void protectsABackupThatIsNewerThanTheNamedFile() throws IOException {
         Path named = Files.move(backup(1, 5), folder.resolve("snapshot.db"));
-        InitialSnapshots snapshots =
-                new InitialSnapshots(named, new BackupFolder(folder, new TextSnapshots()), new TextSnapshots(), SEEDS);
+        InitialSnapshots snapshots = new InitialSnapshots(
+                named, new BackupFolder(folder, new TextSnapshots()), Timelines.search(new TextSnapshots(), SEEDS));
         backup(2, 5);
         assertThat(snapshots.find()).containsExactly(known(named, Kind.NAMED, 5, OWN));
 

@@ -35,7 +35,9 @@ class MemoryBucket implements ObjectStore {
         public InputStream decrypt(InputStream in) throws IOException {
             int number = in.read();
             if (!numbers.contains(number)) {
-                throw number < 1 ? new IOException("it is corrupt") : new WrongKeyException("no key fits");
+                throw number < 1 || number > 15
+                        ? new IOException("it is corrupt")
+                        : new WrongKeyException("no key fits");
             }
             return in;
         }

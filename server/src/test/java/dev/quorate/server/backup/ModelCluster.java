@@ -8,6 +8,7 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
+import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.config.BackupConfig;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
@@ -128,7 +129,9 @@ final class ModelCluster {
             TimelineExchange exchange =
                     new TimelineExchange(history, this, this, Runnable::run, world.random::nextLong);
             schedule = new BackupSchedule(
-                    new BackupHost(config, this, exchange, this, Metrics.NONE, Runnable::run, 0), volume(), null);
+                    new BackupHost(config, this, exchange, this, Metrics.NONE, Runnable::run, 0),
+                    volume(),
+                    Timelines.NO_LOG);
             down = false;
         }
 

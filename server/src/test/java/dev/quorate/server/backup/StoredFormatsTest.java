@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
-import dev.quorate.server.backup.KnownSnapshot.Kind;
 import dev.quorate.server.backup.segment.LogLink;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.Segment;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.state.BackupContent;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.backup.state.KnownSnapshot.Kind;
 import dev.quorate.server.timeline.Ancestry;
 import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.SeenBackups;
@@ -37,7 +41,7 @@ class StoredFormatsTest {
             new TimelineId(3),
             4,
             new Ancestry(
-                    false,
+                    Ancestry.Root.EMPTY,
                     Map.of(new TimelineId(1), new Position(6, 7)),
                     new SeenBackups(Map.of(new TimelineId(2), new Position(8, 9)), 5)));
 

@@ -31,8 +31,11 @@ import dev.quorate.server.autopilot.InstanceStore;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.autopilot.state.Report;
-import dev.quorate.server.backup.BackupOwner;
 import dev.quorate.server.backup.InitialSnapshots;
+import dev.quorate.server.backup.ProgressLog;
+import dev.quorate.server.backup.RestoreContext;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.TimelineSelection;
 import dev.quorate.server.boot.SimulatedStartup;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.RecoverRequests;
@@ -117,7 +120,17 @@ final class InstanceProcess extends SimulatedProcess {
         Autopilot.SnapshotFiles files = new Autopilot.SnapshotFiles(
                 FORMAT,
                 () -> pod.backups.isEmpty() ? Optional.empty() : Optional.of("has a backup"),
-                pod.restores ? new InitialSnapshots(pod.backupFolder, null, FORMAT, BackupOwner.ofSeeds(config)) : null,
+                pod.restores
+                        ? new InitialSnapshots(
+                                pod.backupFolder,
+                                null,
+                                new InitialSnapshots.Search(
+                                        FORMAT,
+                                        BackupOwner.ofSeeds(config),
+                                        TimelineSelection.NONE,
+                                        RestoreContext.DIRECT,
+                                        new ProgressLog(pod.clock)))
+                        : null,
                 Duration.ZERO);
         Autopilot.Ports ports = new Autopilot.Ports(
                 new Store(),

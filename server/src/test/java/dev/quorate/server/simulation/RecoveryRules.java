@@ -9,7 +9,7 @@ import dev.quorate.raft.spi.Entry;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.autopilot.state.Repair;
-import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import dev.quorate.server.simulation.ClusterHistory.Write;

@@ -17,12 +17,12 @@ import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.autopilot.state.Obstacle;
 import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.autopilot.state.Report;
-import dev.quorate.server.backup.BackupOrigin;
-import dev.quorate.server.backup.BackupOwner;
-import dev.quorate.server.backup.KnownSnapshot;
 import dev.quorate.server.backup.segment.LogLink;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.Segment;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.timeline.Ancestry;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
@@ -45,12 +45,12 @@ class ServerProtoTest {
     private static final String SELF = "{\\\"id\\\":1,\\\"peerURLs\\\":[\\\"http://a:2380\\\"],\\\"name\\\":\\\"a\\\"}";
 
     private static final String TIMELINE =
-            "id: 3 millis: 5 serial: 4 forks {} forks { timeline: 1 term: 6 index: 7 } seen { timeline: 2 term: 8 index: 9 }";
+            "id: 3 millis: 5 serial: 4 began_empty: true forks {} forks { timeline: 1 term: 6 index: 7 } seen { timeline: 2 term: 8 index: 9 }";
     private static final Timeline DECODED = new Timeline(
             new TimelineId(3),
             4,
             new Ancestry(
-                    true,
+                    Ancestry.Root.EMPTY_THEN_RESTORED,
                     Map.of(new TimelineId(1), new Position(6, 7)),
                     new SeenBackups(Map.of(new TimelineId(2), new Position(8, 9)), 5)));
 
@@ -90,12 +90,12 @@ class ServerProtoTest {
     void describesTheStatusOfATimeline() throws Exception {
         DynamicMessage message = parse(
                 "Status",
-                "last_millis: 9 writing: true timeline { " + TIMELINE
+                "restorable_index: 14 restorable_millis: 15 last_millis: 9 writing: true timeline { " + TIMELINE
                         + " } visible { millis: 10 serial: 11 seen { timeline: 3 term: 12 index: 13 } }");
         TimelineStatus status = TimelineStatus.decode(bytesOf(message));
         assertThat(status)
                 .isEqualTo(new TimelineStatus(
-                        DECODED, true, 9, 11, new SeenBackups(Map.of(DECODED.id(), new Position(12, 13)), 10)));
+                        DECODED, true, 9, 11, new SeenBackups(Map.of(DECODED.id(), new Position(12, 13)), 10), 14, 15));
         assertEncodes(message, status.encode());
     }
 
@@ -115,7 +115,7 @@ class ServerProtoTest {
     void describesARecordAndASegment() throws Exception {
         DynamicMessage record = parse(
                 "Snapshot",
-                "revision: 4 origin { timeline { " + TIMELINE
+                "revision: 4 millis: 9 origin { timeline { " + TIMELINE
                         + " } token_hash: 1 peer_urls: 'http://a:2380' millis: 2 scheduled: true entry_hash: 3 }");
         KnownSnapshot known = KnownSnapshot.decode(bytesOf(record));
         assertThat(known.origin())

@@ -7,9 +7,10 @@ import dev.quorate.server.autopilot.state.Obstacle;
 import dev.quorate.server.autopilot.state.Repair.Step;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
-import dev.quorate.server.backup.BackupChoice;
-import dev.quorate.server.backup.BackupOwner;
-import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.backup.state.BackupChoice;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.backup.state.TimelineSelection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -26,13 +27,14 @@ import org.jspecify.annotations.Nullable;
  * @param holder the name of the seed that has the snapshot; empty without a snapshot
  * @param snapshot the file to restore; null unless the outcome is {@code RESTORE}
  * @param detail explains the outcome {@code NO_LATEST_SNAPSHOT} to people; otherwise empty
+ * @param choices the settings among which an operator can choose then; otherwise empty
  */
 @API(status = API.Status.INTERNAL)
 public record BootstrapDecision(
-        Outcome outcome, String holder, @Nullable KnownSnapshot snapshot, String detail) {
+        Outcome outcome, String holder, @Nullable KnownSnapshot snapshot, String detail, String choices) {
     /** Only the first two outcomes allow a bootstrap. */
     public enum Outcome {
-        /** No seed knows of any data, so the cluster begins empty. */
+        /** No seed knows of any data that the operator has not excluded, so the cluster begins empty. */
         EMPTY,
         /** The cluster begins with the snapshot. */
         RESTORE,
@@ -88,7 +90,8 @@ public record BootstrapDecision(
     private record Place(String seed, KnownSnapshot file) {}
 
     /** Decides from the responses of all seeds, by their names. */
-    public static BootstrapDecision of(SortedMap<String, Report> seeds, BackupOwner owner) {
+    public static BootstrapDecision of(
+            SortedMap<String, Report> seeds, BackupOwner owner, TimelineSelection selection) {
         List<Place> all = seeds.entrySet().stream()
                 .flatMap(seed ->
                         seed.getValue().obstacle().snapshots().stream().map(file -> new Place(seed.getKey(), file)))
@@ -99,15 +102,19 @@ public record BootstrapDecision(
             return only(Outcome.KNOWN_DATA);
         } else if (all.isEmpty()) {
             return only(Outcome.EMPTY);
-        } else if (all.stream().noneMatch(place -> place.file.isRestorable())) {
+        } else if (all.stream()
+                .noneMatch(place -> place.file.isOffered() || place.file.kind() == KnownSnapshot.Kind.LOG)) {
             return only(Outcome.KNOWN_DATA);
         } else if (seeds.values().stream().anyMatch(seed -> !seed.status().recovers())) {
             return only(Outcome.OLDER_RELEASE);
         }
-        BackupChoice choice = BackupChoice.among(all.stream().map(Place::file).toList(), owner);
+        BackupChoice choice = BackupChoice.among(all.stream().map(Place::file).toList(), owner, selection);
+        if (!choice.obstacle().isEmpty()) {
+            return new BootstrapDecision(Outcome.NO_LATEST_SNAPSHOT, "", null, choice.obstacle(), choice.choices());
+        }
         return choice.snapshot() == null
-                ? new BootstrapDecision(Outcome.NO_LATEST_SNAPSHOT, "", null, choice.obstacle())
-                : new BootstrapDecision(Outcome.RESTORE, all.get(choice.index()).seed, choice.snapshot(), "");
+                ? only(Outcome.EMPTY)
+                : new BootstrapDecision(Outcome.RESTORE, all.get(choice.index()).seed, choice.snapshot(), "", "");
     }
 
     /**
@@ -148,6 +155,6 @@ public record BootstrapDecision(
     }
 
     private static BootstrapDecision only(Outcome outcome) {
-        return new BootstrapDecision(outcome, "", null, "");
+        return new BootstrapDecision(outcome, "", null, "", "");
     }
 }

@@ -8,7 +8,7 @@ import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.Member;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.autopilot.state.Repair.Step;
-import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Lineage.Fork;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.autopilot.state;
 
-import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import java.util.List;
 import org.apiguardian.api.API;
 

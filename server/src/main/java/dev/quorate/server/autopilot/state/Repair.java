@@ -2,7 +2,7 @@
 package dev.quorate.server.autopilot.state;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import java.util.Objects;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.server.autopilot.state.Instance.Stage;
-import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Lineage.Fork;
 import dev.quorate.server.timeline.Position;

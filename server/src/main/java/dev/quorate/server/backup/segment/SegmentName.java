@@ -59,6 +59,15 @@ public record SegmentName(
                 : null;
     }
 
+    /** Returns the last state of a chain that continues a backup. */
+    public static LogMark reach(LogMark backup, List<SegmentName> chain) {
+        LogMark end = backup;
+        for (SegmentName name : chain) {
+            end = new LogMark(name.last, Math.max(end.revision(), name.revision), Math.max(end.millis(), name.millis));
+        }
+        return end;
+    }
+
     /**
      * Returns segments that have each entry after an index, up to the first gap. Segments may overlap, because two
      * leaders may have archived the same committed entries.

@@ -12,6 +12,7 @@ import dev.quorate.api.snapshot.ObjectStore.WrongKeyException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.server.backup.segment.SegmentName;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * backup-2026-05-01T06-00-00Z-RANDOM.db.gz.age           in the format of etcdctl snapshot save
  * .backup-2026-05-01T06-00-00Z-RANDOM.db.gz.age.record   its record, neither compressed nor encrypted
+ * .timeline-5c0b7e1d93a2f461                             the record of a timeline that has segments, likewise
  * archive/….log.gz.age                                   a segment of the log
  * </pre>
  */
@@ -54,6 +56,7 @@ public final class BackupBucket implements BackupStore {
     private final ObjectStore objects;
     private final @Nullable Encryption keys;
     private final LongSupplier random;
+    private final String url; // with the endpoint, which the names in messages lack; empty if it is not known
 
     /** @param keys null to write without encryption */
     public BackupBucket(ObjectStore objects, @Nullable Encryption keys) {
@@ -61,6 +64,11 @@ public final class BackupBucket implements BackupStore {
     }
 
     public BackupBucket(ObjectStore objects, @Nullable Encryption keys, LongSupplier random) {
+        this(objects, keys, random, "");
+    }
+
+    private BackupBucket(ObjectStore objects, @Nullable Encryption keys, LongSupplier random, String url) {
+        this.url = url;
         this.objects = objects;
         this.keys = keys;
         this.random = random;
@@ -72,7 +80,7 @@ public final class BackupBucket implements BackupStore {
                 .orElseThrow(() -> new IllegalArgumentException(
                         "no adapter for buckets is on the class path: add quorate-backup-s3"));
         Encryption keys = keyFile == null ? null : provider.readKeys(keyFile);
-        return new BackupBucket(provider.open(url), keys);
+        return new BackupBucket(provider.open(url), keys, () -> new SecureRandom().nextLong(), url);
     }
 
     @Override
@@ -81,13 +89,19 @@ public final class BackupBucket implements BackupStore {
     @Override
     public List<Item> list() throws IOException {
         return listAll("", "").stream()
-                .filter(item -> BackupName.millisOf(BackupName.withoutRecord(item.name())) >= 0)
+                .filter(item -> BackupName.millisOf(BackupName.withoutRecord(item.name())) >= 0
+                        || BackupName.timelineOf(item.name()) != null)
                 .toList();
     }
 
     @Override
     public List<String> listArchive(String prefix, String after) throws IOException {
         return listAll(prefix, after).stream().map(Item::name).toList();
+    }
+
+    @Override
+    public Optional<String> nextInArchive(String after) throws IOException {
+        return list(SegmentName.FOLDER, after, 1).stream().map(Item::name).findFirst();
     }
 
     @Override
@@ -100,6 +114,11 @@ public final class BackupBucket implements BackupStore {
     }
 
     private List<Item> listAll(String prefix, String after) throws IOException {
+        return list(prefix, after, Integer.MAX_VALUE);
+    }
+
+    /** Reads pages until they have enough items, or the listing ends. */
+    private List<Item> list(String prefix, String after, int enough) throws IOException {
         List<Item> items = new ArrayList<>();
         Set<String> tokens = new HashSet<>();
         String token = "";
@@ -110,7 +129,7 @@ public final class BackupBucket implements BackupStore {
             Page page = objects.list(prefix, after, token);
             items.addAll(page.items());
             token = page.next();
-        } while (!token.isEmpty());
+        } while (!token.isEmpty() && items.size() < enough);
         return items;
     }
 
@@ -120,19 +139,15 @@ public final class BackupBucket implements BackupStore {
         if (encrypted && keys == null) {
             throw new WrongKeyException(locate(name) + " is encrypted: pass its key with --backup-key-file");
         }
-        InputStream in = objects.get(name);
-        try {
+        return new DecodedObject(objects.get(name), in -> {
             InputStream plain = encrypted && keys != null ? keys.decrypt(in) : in;
             return encrypted || name.endsWith(COMPRESSED) ? new GZIPInputStream(plain, BUFFER_BYTES) : plain;
-        } catch (IOException | RuntimeException e) {
-            in.close();
-            throw e;
-        }
+        });
     }
 
     @Override
-    public Optional<byte[]> getRecord(String backup) throws IOException {
-        try (InputStream in = objects.get(BackupName.recordOf(backup))) {
+    public Optional<byte[]> getRecord(String name) throws IOException {
+        try (InputStream in = objects.get(name)) {
             return Optional.of(in.readNBytes(RECORD_BYTES_MAX));
         } catch (NoSuchFileException e) {
             return Optional.empty();
@@ -140,13 +155,13 @@ public final class BackupBucket implements BackupStore {
     }
 
     @Override
-    public void putRecord(String backup, Bytes record) throws IOException {
-        objects.put(BackupName.recordOf(backup), record::writeTo);
+    public void putRecord(String name, Bytes record) throws IOException {
+        objects.put(name, record::writeTo);
     }
 
     @Override
-    public void verify(String backup, Bytes checksum) throws IOException {
-        copy(backup, checksum, OutputStream.nullOutputStream(), bytes -> {});
+    public void verify(String backup, Bytes checksum, LongConsumer progress) throws IOException {
+        copy(backup, checksum, OutputStream.nullOutputStream(), progress);
     }
 
     @Override
@@ -177,10 +192,14 @@ public final class BackupBucket implements BackupStore {
         return true;
     }
 
-    /** Two buckets have equal names if only their endpoints differ. */
     @Override
     public boolean isSameAs(BackupStore other) {
-        return false;
+        return other instanceof BackupBucket bucket && !url.isEmpty() && url.equals(bucket.url);
+    }
+
+    @Override
+    public BackupStore keepingDownloads(Path spool) {
+        return new BackupBucket(new SpooledObjects(objects, spool), keys, random, url);
     }
 
     /** Each request has a price. */
@@ -200,14 +219,23 @@ public final class BackupBucket implements BackupStore {
         String unique = HexFormat.of().toHexDigits(random.getAsLong());
         String name =
                 wanted.replaceFirst("\\.db$", "-" + unique + ".db") + COMPRESSED + (keys == null ? "" : ENCRYPTED);
-        objects.put(name, out -> {
-            OutputStream open = new LeftOpen(out);
-            FastGzip compressed = new FastGzip(keys == null ? open : keys.encrypt(open));
-            try {
-                content.writeTo(compressed);
-                compressed.close(); // not after a failure, when it would only wait for the bucket
-            } finally {
-                compressed.release();
+        objects.put(name, new Content() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                OutputStream open = new LeftOpen(out);
+                FastGzip compressed = new FastGzip(keys == null ? open : keys.encrypt(open));
+                try {
+                    content.writeTo(compressed);
+                    compressed.close(); // not after a failure, when it would only wait for the bucket
+                } finally {
+                    compressed.release();
+                }
+            }
+
+            /** Random data grows a little when it is compressed and encrypted. */
+            @Override
+            public long expectedBytes() {
+                return content.expectedBytes() + content.expectedBytes() / 100;
             }
         });
         return name;

@@ -4,6 +4,7 @@ package dev.quorate.server.backup.store;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.snapshot.ObjectStore.Content;
 import dev.quorate.api.snapshot.ObjectStore.Item;
+import dev.quorate.api.snapshot.ObjectStore.UnreadableException;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
@@ -11,7 +12,6 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.server.backup.segment.SegmentName;
 import dev.quorate.server.backup.store.BackupStore.FullException;
-import dev.quorate.server.backup.store.BackupStore.UnreadableException;
 import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -47,6 +47,7 @@ import org.apiguardian.api.API;
  * .backup-2026-05-01T06-00-00Z.db.record              its record
  * backup-2026-05-01T12-00-00Z.db.RANDOM.8e9e05c.part  being written by the member 8e9e05c
  * .latest-cdf818194e3a8c32                            link to the last backup of a cluster, if there are several
+ * .timeline-5c0b7e1d93a2f461                          the record of a timeline that has segments
  * archive/….log                                       a segment of the log
  * </pre>
  */
@@ -89,7 +90,7 @@ public class BackupFolder implements BackupStore {
     public List<Item> list() throws IOException {
         List<Item> items = new ArrayList<>();
         for (String name : names(folder)) {
-            if (!BackupName.isPlain(BackupName.withoutRecord(name))) {
+            if (!BackupName.isPlain(BackupName.withoutRecord(name)) && BackupName.timelineOf(name) == null) {
                 continue;
             }
             try {
@@ -114,6 +115,11 @@ public class BackupFolder implements BackupStore {
                 .filter(name -> name.startsWith(prefix) && name.compareTo(after) > 0)
                 .sorted()
                 .toList();
+    }
+
+    @Override
+    public Optional<String> nextInArchive(String after) throws IOException {
+        return listArchive(SegmentName.FOLDER, after).stream().findFirst();
     }
 
     @Override
@@ -150,35 +156,38 @@ public class BackupFolder implements BackupStore {
     }
 
     @Override
-    public Optional<byte[]> getRecord(String backup) throws IOException {
-        try (InputStream in = get(BackupName.recordOf(backup))) {
+    public Optional<byte[]> getRecord(String name) throws IOException {
+        try (InputStream in = get(name)) {
             return Optional.of(in.readNBytes(RECORD_BYTES_MAX));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
-            throw new UnreadableException(e);
+            throw new UnreadableException(FailureText.of(e));
         }
     }
 
     @Override
-    public void putRecord(String backup, Bytes record) throws IOException {
-        delete(BackupName.recordOf(backup));
-        put(List.of(BackupName.recordOf(backup)).iterator(), record::writeTo);
+    public void putRecord(String name, Bytes record) throws IOException {
+        delete(name);
+        put(List.of(name).iterator(), record::writeTo);
     }
 
     @Override
-    public void verify(String backup, Bytes checksum) throws IOException {
+    public void verify(String backup, Bytes checksum, LongConsumer progress) throws IOException {
         try (SnapshotFile file = VerifiedSnapshots.open(format, folder.resolve(backup))) {
             if (!checksum.equals(checksumOf(backup, file))) {
-                throw new SnapshotException("it is not the file that its record describes", null);
+                throw new DamagedException("it is not the file that its record describes");
             }
+        } catch (SnapshotException e) {
+            get(backup).close(); // throws if the file is missing, or this process may not read it
+            throw new DamagedException(FailureText.of(e));
         }
     }
 
     @Override
     public SnapshotFile open(String backup, Bytes checksum, SnapshotFormat reader, Path scratch, LongConsumer progress)
             throws IOException {
-        verify(backup, checksum);
+        verify(backup, checksum, progress);
         return reader.openUnverified(folder.resolve(backup));
     }
 
@@ -222,9 +231,9 @@ public class BackupFolder implements BackupStore {
     public String put(Iterator<String> names, Content content) throws IOException {
         prepare();
         String name = names.next();
-        boolean segment = name.startsWith(SegmentName.FOLDER);
+        boolean segment = name.startsWith(SegmentName.FOLDER) || BackupName.timelineOf(name) != null;
         removeParts(segment ? "\\.segment\\..*" : "\\.?backup-[-0-9T]+Z\\.db\\..*");
-        if (segment) {
+        if (name.startsWith(SegmentName.FOLDER)) {
             DurableFiles.createPrivateDirectories(folder.resolve(SegmentName.FOLDER));
         }
         String random = Long.toHexString(new SecureRandom().nextLong()); // a clone has the same member id

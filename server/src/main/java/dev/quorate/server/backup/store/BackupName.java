@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.backup.store;
 
+import dev.quorate.server.timeline.TimelineId;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /** Names such as {@code backup-2026-05-01T06-00-00Z.db}. Scripts of users match and sort them. */
 @API(status = API.Status.INTERNAL)
@@ -19,6 +22,7 @@ public final class BackupName {
                     "'backup-'yyyy-MM-dd'T'HH-mm-ss'Z.db'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
+    private static final String TIMELINE = ".timeline-";
     private static final Pattern IN_BUCKET = Pattern.compile("-[0-9a-f]{16}\\.db\\.gz(\\.age)?$");
 
     /** Difference between the clocks of two members that does not count as a wrong clock. */
@@ -37,6 +41,18 @@ public final class BackupName {
 
     public static String recordOf(String backup) {
         return "." + backup + ".record";
+    }
+
+    /** Returns the name of the record that a timeline writes before its first segment. */
+    public static String recordOf(TimelineId timeline) {
+        return TIMELINE + HexFormat.of().toHexDigits(timeline.value());
+    }
+
+    /** Returns the timeline whose record has a name; null for other names. */
+    public static @Nullable TimelineId timelineOf(String name) {
+        return name.startsWith(TIMELINE) && name.length() == TIMELINE.length() + 16
+                ? TimelineId.parse(name.substring(TIMELINE.length()))
+                : null;
     }
 
     /** Returns the name of the backup that a record describes. Other names stay. */

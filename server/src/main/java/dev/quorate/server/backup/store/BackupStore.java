@@ -2,12 +2,13 @@
 package dev.quorate.server.backup.store;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.snapshot.ObjectStore;
 import dev.quorate.api.snapshot.ObjectStore.Content;
 import dev.quorate.api.snapshot.ObjectStore.Item;
+import dev.quorate.api.snapshot.ObjectStore.UnreadableException;
 import dev.quorate.api.snapshot.ObjectStore.WrongKeyException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
-import dev.quorate.api.text.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -21,8 +22,8 @@ import org.apiguardian.api.API;
 
 /**
  * A location of backups, their records and the log archive: immutable objects. Several members and clusters may use one
- * location at the same time. All methods block. Thread-safe, except that a member puts one backup and one segment at a
- * time.
+ * location at the same time. All methods block. Thread-safe, except that a member puts one backup and one object of the
+ * archive at a time. Failures have the classes that {@link ObjectStore} describes.
  */
 @API(status = API.Status.INTERNAL)
 public interface BackupStore extends AutoCloseable {
@@ -38,12 +39,12 @@ public interface BackupStore extends AutoCloseable {
         }
     }
 
-    /** Thrown when one object cannot be read, while the location works. */
-    final class UnreadableException extends IOException {
+    /** Thrown when an object was read, and is truncated or altered. No other failure justifies an earlier state. */
+    final class DamagedException extends UnreadableException {
         private static final long serialVersionUID = 1;
 
-        public UnreadableException(IOException cause) {
-            super(FailureText.of(cause), cause);
+        public DamagedException(String message) {
+            super(message);
         }
     }
 
@@ -56,6 +57,9 @@ public interface BackupStore extends AutoCloseable {
     /** Returns the names in the log archive that begin with a prefix and are greater than a text, in their order. */
     List<String> listArchive(String prefix, String after) throws IOException;
 
+    /** Returns the first name in the log archive that is greater than a text. */
+    Optional<String> nextInArchive(String after) throws IOException;
+
     /** Returns the name of any object that the location has, whether it is a backup or not. */
     Optional<String> findAny() throws IOException;
 
@@ -63,17 +67,21 @@ public interface BackupStore extends AutoCloseable {
     InputStream get(String name) throws IOException;
 
     /**
-     * Reads the record of a backup. Returns empty if it has none.
+     * Reads the record of a backup or a timeline. Returns empty if it does not exist.
      *
      * @throws UnreadableException if only this record cannot be read
      */
-    Optional<byte[]> getRecord(String backup) throws IOException;
+    Optional<byte[]> getRecord(String name) throws IOException;
 
-    /** Stores the record of a backup, in place of one that an earlier backup with this name has left. */
-    void putRecord(String backup, Bytes record) throws IOException;
+    /** Stores a record, in place of an earlier one with this name. */
+    void putRecord(String name, Bytes record) throws IOException;
 
-    /** Throws unless a backup is intact, and ends with the checksum that its record has. */
-    void verify(String backup, Bytes checksum) throws IOException;
+    /**
+     * Throws unless a backup is intact, and ends with the checksum that its record has.
+     *
+     * @param progress receives the number of downloaded bytes
+     */
+    void verify(String backup, Bytes checksum, LongConsumer progress) throws IOException;
 
     /**
      * Verifies a backup like {@link #verify}, and opens it.
@@ -109,6 +117,15 @@ public interface BackupStore extends AutoCloseable {
 
     /** Returns how long a caller that polls should wait between two listings. Zero means that a listing is free. */
     Duration listingPause();
+
+    /**
+     * Returns this location for a reader that reads each object twice. The adapter may keep its downloads.
+     *
+     * @param spool a directory that does not exist yet; the caller deletes it
+     */
+    default BackupStore keepingDownloads(Path spool) {
+        return this;
+    }
 
     /** Returns a sentence about a member whose {@link #prepare} or {@link #list} has failed, without the cause. */
     String describeUnusable();

@@ -32,9 +32,9 @@ final class HashedCopy {
         }
         Bytes hash = Bytes.wrap(buffer, 0, held);
         if (!hash.equals(Bytes.wrap(digest.digest()))) {
-            throw new IOException("it is truncated or altered: its hash is wrong");
+            throw new BackupStore.DamagedException("it is truncated or altered: its hash is wrong");
         } else if (!hash.equals(checksum)) {
-            throw new IOException("it is not the file that its record describes");
+            throw new BackupStore.DamagedException("it is not the file that its record describes");
         }
         hash.writeTo(out);
     }

@@ -10,10 +10,10 @@ import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.mutation.Mutations;
 import dev.quorate.server.autopilot.state.Instance.Stage;
-import dev.quorate.server.backup.BackupContent;
-import dev.quorate.server.backup.BackupOrigin;
-import dev.quorate.server.backup.BackupOwner;
-import dev.quorate.server.backup.KnownSnapshot;
+import dev.quorate.server.backup.state.BackupContent;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.timeline.Ancestry;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Lineage.Fork;
@@ -44,7 +44,7 @@ final class ReportTest {
                             new TimelineId(3),
                             0,
                             new Ancestry(
-                                    false,
+                                    Ancestry.Root.EMPTY,
                                     Map.of(new TimelineId(1), new Position(1, 5)),
                                     new SeenBackups(Map.of(new TimelineId(2), new Position(1, 6)), 4))),
                     BackupOwner.of("token", List.of("http://a:2380")),

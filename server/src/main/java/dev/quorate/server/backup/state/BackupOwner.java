@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.backup;
+package dev.quorate.server.backup.state;
 
 import dev.quorate.membership.MemberIds;
 import dev.quorate.server.config.MemberConfig;
@@ -17,6 +17,9 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public record BackupOwner(long tokenHash, Set<String> peerUrls) {
+    /** The owner of segments that release 0.0.6 has written without a record. */
+    public static final BackupOwner UNKNOWN = new BackupOwner(0, Set.of());
+
     public static BackupOwner of(String token, Collection<String> peerUrls) {
         return new BackupOwner(MemberIds.ofMember(List.of(), token), Set.copyOf(peerUrls));
     }
@@ -28,12 +31,12 @@ public record BackupOwner(long tokenHash, Set<String> peerUrls) {
     }
 
     /** Returns whether one of some peer URLs is that of a seed, whatever its scheme. */
-    boolean sharesAddress(Collection<String> urls) {
+    public boolean sharesAddress(Collection<String> urls) {
         return addresses(urls).stream().anyMatch(addresses(peerUrls)::contains);
     }
 
     /** Returns whether token and addresses match. One cluster may have fewer voters, as after a recovery. */
-    boolean matches(BackupOwner other) {
+    public boolean matches(BackupOwner other) {
         Set<String> own = addresses(peerUrls);
         Set<String> theirs = addresses(other.peerUrls);
         return tokenHash == other.tokenHash && (own.containsAll(theirs) || theirs.containsAll(own));

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.backup;
+package dev.quorate.server.backup.state;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.server.backup.segment.SegmentName;
 import dev.quorate.server.timeline.Ancestry;
 import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.TimelineId;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A snapshot file, as its record stores it and as the seeds report it to each other. Immutable.
  *
  * @param content has the revision 0 for a file that only must not be lost to an empty cluster
+ * @param millis the time of the state; 0 for a file without a record
  * @param origin null for a file without a record: of an earlier release, of etcd, or of {@code snapshot save}
  */
 @API(status = API.Status.INTERNAL)
@@ -24,7 +26,12 @@ public record KnownSnapshot(
         String path,
         Kind kind,
         BackupContent content,
-        @Nullable BackupOrigin origin) {
+        @Nullable BackupOrigin origin,
+        long millis) {
+    public KnownSnapshot(String path, Kind kind, BackupContent content, @Nullable BackupOrigin origin) {
+        this(path, kind, content, origin, origin == null ? 0 : origin.millis());
+    }
+
     /** What a file means for a bootstrap. The order is stored. */
     public enum Kind {
         /** It is not restored, and a bootstrap must not lose its data. */
@@ -34,32 +41,45 @@ public record KnownSnapshot(
         /** It is a backup in the directory that {@code initial-snapshot} names. */
         BACKUP,
         /** The path of {@code initial-snapshot} does not exist. */
-        MISSING
+        MISSING,
+        /** Like {@code BACKUP}, but written at other peer addresses. It is restored only if an operator chooses it. */
+        FOREIGN,
+        /** It is a timeline that has writes, but no full backup. It cannot be restored. */
+        LOG
     }
 
-    static KnownSnapshot withoutContent(String path, Kind kind) {
+    public static KnownSnapshot withoutContent(String path, Kind kind) {
         return new KnownSnapshot(path, kind, BackupContent.NONE, null);
     }
 
-    KnownSnapshot at(String otherPath, Kind otherKind) {
-        return new KnownSnapshot(otherPath, otherKind, content, origin);
+    public KnownSnapshot at(String otherPath, Kind otherKind) {
+        return new KnownSnapshot(otherPath, otherKind, content, origin, millis);
+    }
+
+    /** Returns this state with the log up to a segment. */
+    public KnownSnapshot continuedTo(SegmentName last) {
+        return new KnownSnapshot(path, kind, content.continuedTo(last), origin, Math.max(millis, last.millis()));
+    }
+
+    public boolean isOf(@Nullable TimelineId timeline) {
+        return origin != null && timelineId().equals(timeline);
     }
 
     public long revision() {
         return content.revision();
     }
 
-    Position position() {
+    public Position position() {
         return content.position();
     }
 
     /** Returns the timeline that has written this file, which must have a record. */
-    TimelineId timelineId() {
+    public TimelineId timelineId() {
         return Objects.requireNonNull(origin).timeline().id();
     }
 
     /** Returns whether both files are of one timeline, or neither has a record. */
-    boolean sharesTimelineWith(KnownSnapshot other) {
+    public boolean sharesTimelineWith(KnownSnapshot other) {
         return origin == null || other.origin == null
                 ? origin == null && other.origin == null
                 : timelineId().equals(other.timelineId());
@@ -69,15 +89,20 @@ public record KnownSnapshot(
     public Ancestry restoredAncestry() {
         return origin == null
                 ? Ancestry.RESTORED
-                : Ancestry.RESTORED.plus(origin.timeline().forkAt(position()));
+                : origin.timeline().forkAt(position()).afterRestore();
     }
 
     public boolean isRestorable() {
         return kind == Kind.NAMED || kind == Kind.BACKUP;
     }
 
+    /** Returns whether this file is restorable, or would be if an operator chose its timeline. */
+    public boolean isOffered() {
+        return isRestorable() || kind == Kind.FOREIGN;
+    }
+
     /** Returns whether this file is as late as another one, or later. No clock decides that. */
-    boolean supersedes(KnownSnapshot other) {
+    public boolean supersedes(KnownSnapshot other) {
         if (origin == null || other.origin == null) {
             return content.supersedes(other.content);
         }
@@ -90,6 +115,8 @@ public record KnownSnapshot(
     public String describe() {
         if (kind == Kind.MISSING) {
             return "does not find its initial-snapshot " + path;
+        } else if (kind == Kind.LOG) {
+            return "has the log of timeline " + timelineId() + ", but no full backup of it";
         } else if (revision() == 0) {
             return "has the file " + path + ", which has other peer URLs, no name of a backup, or the alarm CORRUPT";
         }
@@ -108,6 +135,7 @@ public record KnownSnapshot(
                 .bool(8, content.corrupt())
                 .bytes(9, content.checksum())
                 .bytes(10, origin == null ? Bytes.EMPTY : origin.encode())
+                .varint(11, origin == null || millis == origin.millis() ? 0 : millis)
                 .toBytes();
     }
 
@@ -120,6 +148,7 @@ public record KnownSnapshot(
         Set<Long> current = new TreeSet<>();
         long term = 0;
         long index = 0;
+        long millis = 0;
         boolean corrupt = false;
         Bytes checksum = Bytes.EMPTY;
         @Nullable BackupOrigin origin = null;
@@ -135,6 +164,7 @@ public record KnownSnapshot(
                 case 8 -> corrupt = in.bool();
                 case 9 -> checksum = in.bytes();
                 case 10 -> origin = BackupOrigin.decode(in.bytes());
+                case 11 -> millis = in.varint();
                 default -> in.skip();
             }
         }
@@ -142,7 +172,8 @@ public record KnownSnapshot(
                 path,
                 kind,
                 new BackupContent(revision, new Position(term, index), corrupt, ids, current, checksum),
-                origin);
+                origin,
+                origin == null || millis != 0 ? millis : origin.millis());
     }
 
     /** A kind of a later release is not restored. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.backup;
+package dev.quorate.server.backup.state;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.AlarmType;
@@ -32,15 +32,16 @@ import org.apiguardian.api.API;
 @API(status = API.Status.INTERNAL)
 public record BackupContent(
         long revision, Position position, boolean corrupt, Set<Long> memberIds, Set<Long> currentIds, Bytes checksum) {
-    static final BackupContent NONE = new BackupContent(0, Position.START, false, Set.of(), Set.of(), Bytes.EMPTY);
+    public static final BackupContent NONE =
+            new BackupContent(0, Position.START, false, Set.of(), Set.of(), Bytes.EMPTY);
 
     /** Reads all keys of a backup. */
-    static BackupContent of(SnapshotFile file, Bytes checksum) {
+    public static BackupContent of(SnapshotFile file, Bytes checksum) {
         return of((bucket, each) -> scan(file, bucket, each), checksum);
     }
 
     /** Reads the rows from which a backup is written. Of the keys, it reads only the last. */
-    static BackupContent of(StorageReader store) {
+    public static BackupContent of(StorageReader store) {
         return of(
                 (bucket, each) -> {
                     boolean keys = bucket.equals(Buckets.KEY);
@@ -78,12 +79,12 @@ public record BackupContent(
         return new BackupContent(revision[0], new Position(applied[0], applied[1]), corrupt[0], ids, current, checksum);
     }
 
-    BackupContent withChecksum(Bytes value) {
+    public BackupContent withChecksum(Bytes value) {
         return new BackupContent(revision, position, corrupt, memberIds, currentIds, value);
     }
 
     /** Returns the facts of this backup with the log up to a segment, as far as the segment's name has them. */
-    BackupContent continuedTo(SegmentName last) {
+    public BackupContent continuedTo(SegmentName last) {
         return new BackupContent(
                 Math.max(revision, last.revision()),
                 new Position(last.term(), last.last()),
@@ -94,14 +95,14 @@ public record BackupContent(
     }
 
     /** Returns the ids of the current members. Reads only a few pages. */
-    static Set<Long> currentIds(SnapshotFile file) {
+    public static Set<Long> currentIds(SnapshotFile file) {
         Set<Long> ids = new HashSet<>();
         scan(file, Buckets.MEMBERS, row -> ids.add(MemberRecords.id(row.key())));
         return ids;
     }
 
     /** Returns the peer URLs of the current members. Reads only a few pages. */
-    static Set<String> peerUrls(SnapshotFile file) {
+    public static Set<String> peerUrls(SnapshotFile file) {
         Set<String> urls = new HashSet<>();
         scan(
                 file,
@@ -128,7 +129,7 @@ public record BackupContent(
     }
 
     /** Returns whether this file has the members and the revision of another one. It may lack its changes of users. */
-    boolean reaches(BackupContent other) {
+    public boolean reaches(BackupContent other) {
         return revision >= other.revision && memberIds.containsAll(other.memberIds);
     }
 
@@ -136,7 +137,7 @@ public record BackupContent(
      * Orders two files of which one has no record. The two sides of a split brain admit different members. Changes of
      * users and leases raise no revision, and indexes can be compared only within one log.
      */
-    boolean supersedes(BackupContent other) {
+    public boolean supersedes(BackupContent other) {
         if (revision != other.revision || position.equals(Position.START) || other.position.equals(Position.START)) {
             return reaches(other);
         }
