@@ -33,6 +33,14 @@ backups:
     # For another service than AWS, such as https://s3.example.com.
     endpoint: ""
     region: ""
+    # "path" or "virtual", which puts the bucket into the host name. Empty for "path" with an endpoint, and "virtual" on AWS.
+    addressingStyle: ""
+    # Server-side encryption, if the bucket's policy demands its header: AES256, aws:kms or aws:kms:dsse. Empty for the bucket's default.
+    sse: ""
+    # The ID, alias or ARN of a KMS key. It implies aws:kms.
+    sseKmsKeyId: ""
+    # An HTTP proxy without a login, such as http://proxy.example.com:3128. The names of Kubernetes services (*.svc) bypass it.
+    proxy: ""
     # A Secret with ca.crt, if the endpoint's certificate is from a private CA.
     caSecret: ""
     # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without it, the pods need a service account with a role.

@@ -9,6 +9,8 @@
   {{- $rule := slice (regexSplit " +" . -1) 0 3 | join " " }}
   {{- if has $rule $quotas }}
     {{- fail (printf "prefixQuotas has two rules for %q; merge them" $rule) }}
+  {{- else if regexMatch " (keys|bytes)=(0|[1-9][0-9]*)[A-Za-z]*$" $rule }}
+    {{- fail (printf "prefixQuotas has a limit in place of the prefix in %q; add the prefix" $rule) }}
   {{- end }}
   {{- $quotas = append $quotas $rule }}
 {{- end }}
@@ -54,6 +56,10 @@
   {{- fail "backups.bucket.endpoint must be a URL such as https://s3.example.com:9000, without credentials or parameters" }}
 {{- else if and $bucket.caSecret (hasPrefix "http://" (default "" $bucket.endpoint)) }}
   {{- fail "backups.bucket.caSecret has no effect without TLS; begin backups.bucket.endpoint with https://" }}
+{{- else if and $bucket.sseKmsKeyId (eq (toString $bucket.sse) "AES256") }}
+  {{- fail "backups.bucket.sseKmsKeyId has no effect with AES256; set backups.bucket.sse=aws:kms" }}
+{{- else if and $bucket.proxy (or (not (regexMatch `^http://[\w.-]+:[1-9][0-9]{0,4}/?$` $bucket.proxy)) (gt ($bucket.proxy | trimSuffix "/" | splitList ":" | last | atoi) 65535)) }}
+  {{- fail "backups.bucket.proxy must have the form http://HOST:PORT, without credentials" }}
 {{- else if not (or $bucket.credentialsSecret (include "quorate.serviceAccountName" .)) }}
   {{- fail "the pods have no credentials for the bucket; set backups.bucket.credentialsSecret, or give them a service account with a role" }}
 {{- end }}

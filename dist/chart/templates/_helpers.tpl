@@ -38,7 +38,17 @@ storageClassName: {{ quote . }}
 {{- with $bucket.endpoint }}{{ $parameters = append $parameters (print "endpoint=" .) }}{{ end }}
 {{- with $bucket.region }}{{ $parameters = append $parameters (print "region=" .) }}{{ end }}
 {{- if $bucket.caSecret }}{{ $parameters = append $parameters "ca-file=/bucket/ca/ca.crt" }}{{ end }}
+{{- with $bucket.addressingStyle }}{{ $parameters = append $parameters (print "addressing-style=" .) }}{{ end }}
+{{- with $bucket.sse }}{{ $parameters = append $parameters (print "sse=" .) }}{{ end }}
+{{- with $bucket.sseKmsKeyId }}{{ $parameters = append $parameters (print "sse-kms-key-id=" .) }}{{ end }}
 {{- with $bucket.url }}{{ . }}{{ with $parameters }}?{{ join "&" . }}{{ end }}{{ end }}
+{{- end }}
+
+{{/* The JVM options for the bucket's proxy. They also apply to the token service of a role, and must not apply to the peers. */}}
+{{- define "quorate.proxyOptions" }}
+{{- $address := .Values.backups.bucket.proxy | trimPrefix "http://" | trimSuffix "/" | splitList ":" }}
+{{- range list "http" "https" }}-D{{ . }}.proxyHost={{ first $address }} -D{{ . }}.proxyPort={{ last $address }} {{ end -}}
+-Dhttp.nonProxyHosts=localhost|127.*|[::1]|*.svc|*.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
 {{/* Empty unless the pods have backup volumes. */}}

@@ -156,6 +156,9 @@ spec:
             {{- with .Values.javaOptions }}
             - {name: CHART_JAVA_OPTIONS, value: {{ replace "$" "$$" . | quote }}}
             {{- end }}
+            {{- if $bucket.proxy }}
+            - {name: CHART_PROXY_OPTIONS, value: {{ include "quorate.proxyOptions" . | quote }}}
+            {{- end }}
             - {name: CHART_DOMAIN, value: {{ $domain }}}
             - {name: CHART_MEMBERS, value: {{ quote .Values.members }}}
             - {name: CHART_GENERATION, value: {{ quote $generation }}}
