@@ -14,7 +14,6 @@ import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
 import dev.quorate.api.snapshot.ObjectStore;
 import dev.quorate.api.snapshot.ObjectStore.WrongKeyException;
 import dev.quorate.api.text.FailureText;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -123,18 +122,15 @@ final class AgeEncryption implements ObjectStore.Encryption {
 
     @Override
     public InputStream decrypt(InputStream in) throws IOException {
-        // An interrupt closes the channel, and would wait for a blocked read if that closed the stream too.
-        ReadableByteChannel source = Channels.newChannel(new FilterInputStream(in) {
-            @Override
-            public void close() {}
-        });
+        Source source = new Source(in);
         try {
             List<RecipientStanzaReader> readers = new ArrayList<>();
             for (String identity : identities) {
                 readers.add(X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(identity));
             }
-            return new Plaintext(new StandardDecryptingChannelFactory().newDecryptingChannel(source, readers), in);
+            return new Plaintext(new StandardDecryptingChannelFactory().newDecryptingChannel(source, readers), source);
         } catch (GeneralSecurityException | PayloadException | RuntimeException e) {
+            source.rethrow();
             // With several keys, Jagged reports each failure as a suppressed one.
             boolean otherKey = e instanceof UnsupportedRecipientStanzaException
                     && (identities.size() == 1
@@ -147,13 +143,54 @@ final class AgeEncryption implements ObjectStore.Encryption {
         }
     }
 
+    /** Keeps the first failure of a stream, so that it is never taken for corruption. */
+    private static final class Source implements ReadableByteChannel {
+        private final InputStream in;
+        private @Nullable Exception failure;
+
+        Source(InputStream in) {
+            this.in = in;
+        }
+
+        /** Fills the buffer, because Jagged expects the whole header from a single read. */
+        @Override
+        public int read(ByteBuffer target) throws IOException {
+            try {
+                int count = in.readNBytes(target.array(), target.arrayOffset() + target.position(), target.remaining());
+                target.position(target.position() + count);
+                return count == 0 && target.hasRemaining() ? -1 : count;
+            } catch (IOException | RuntimeException e) {
+                failure = e;
+                throw e;
+            }
+        }
+
+        void rethrow() throws IOException {
+            if (failure instanceof IOException checked) {
+                throw checked;
+            } else if (failure instanceof RuntimeException unchecked) {
+                throw unchecked;
+            }
+        }
+
+        @Override
+        public boolean isOpen() {
+            return true;
+        }
+
+        @Override
+        public void close() throws IOException {
+            in.close();
+        }
+    }
+
     /** Counts the bytes itself: Jagged's channel returns -1 from the read that delivers the last ones. */
     private static final class Plaintext extends InputStream {
         private final ReadableByteChannel channel;
-        private final InputStream source;
+        private final Source source;
         private @Nullable String failure; // after one, the channel could report a regular end
 
-        Plaintext(ReadableByteChannel channel, InputStream source) {
+        Plaintext(ReadableByteChannel channel, Source source) {
             this.channel = channel;
             this.source = source;
         }
@@ -167,11 +204,13 @@ final class AgeEncryption implements ObjectStore.Encryption {
         @Override
         public int read(byte[] target, int offset, int length) throws IOException {
             ByteBuffer buffer = ByteBuffer.wrap(target, offset, length);
+            source.rethrow();
             if (failure == null) {
                 try {
                     channel.read(buffer);
                     return length > 0 && buffer.position() == offset ? -1 : buffer.position() - offset;
                 } catch (IOException e) {
+                    source.rethrow();
                     failure = e instanceof PayloadException ? CORRUPT : FailureText.of(e);
                 }
             }

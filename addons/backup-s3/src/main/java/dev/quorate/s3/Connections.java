@@ -3,6 +3,10 @@ package dev.quorate.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.security.TlsProvider;
+import dev.quorate.api.security.TlsSettings;
+import dev.quorate.api.text.FailureText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,6 +20,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -31,8 +36,27 @@ final class Connections extends SSLSocketFactory implements UrlConnectionFactory
     private final int timeoutMillis;
 
     Connections(String caFile, Duration timeout) {
-        tls = caFile.isEmpty() ? HttpsURLConnection.getDefaultSSLSocketFactory() : trusting(Path.of(caFile));
+        tls = caFile.isEmpty() ? trustingDefaults() : trusting(Path.of(caFile));
         timeoutMillis = (int) timeout.toMillis();
+        // A restore reads 16 objects at once, and the JDK keeps 5 idle connections. It reads this property only once.
+        System.getProperties().putIfAbsent("http.maxConnections", "16");
+    }
+
+    /**
+     * Trusts the default CAs of the other clients. Unless a launcher has passed {@code SSL_CERT_FILE} or
+     * {@code SSL_CERT_DIR}, those are the JVM's, whose factory also has an application's settings and key store.
+     */
+    private static SSLSocketFactory trustingDefaults() {
+        boolean passed = System.getProperties().stringPropertyNames().stream()
+                .anyMatch(name -> name.startsWith("quorate.authorities."));
+        Optional<TlsProvider> provider = passed ? Adapters.INSTALLED.first(TlsProvider.class) : Optional.empty();
+        try {
+            return provider.isEmpty()
+                    ? HttpsURLConnection.getDefaultSSLSocketFactory()
+                    : provider.get().loadClient(TlsSettings.NONE).newContext().getSocketFactory();
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot load the default CAs: " + FailureText.of(e), e);
+        }
     }
 
     private static SSLSocketFactory trusting(Path file) {

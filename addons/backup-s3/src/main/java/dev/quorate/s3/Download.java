@@ -35,7 +35,7 @@ final class Download extends InputStream {
 
     private ResponseInputStream<GetObjectResponse> request(@Nullable String range) throws IOException {
         return store.call(
-                range == null ? "read" : "resume reading",
+                "read",
                 name,
                 s3 -> s3.getObject(
                         request -> request.bucket(url.bucket())
@@ -62,8 +62,7 @@ final class Download extends InputStream {
                 return count;
             } catch (IOException | RuntimeException e) {
                 if (!resume()) {
-                    String progress = " after " + position + " of " + object.contentLength() + " bytes: ";
-                    throw store.failure("read", name, "the response broke off" + progress + S3Failures.describe(e));
+                    throw store.brokenOff(name, position + " of " + object.contentLength() + " bytes", e);
                 }
             }
         }

@@ -2,6 +2,7 @@
 package dev.quorate.s3;
 
 import dev.quorate.api.snapshot.ObjectStore;
+import dev.quorate.api.text.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
@@ -12,7 +13,6 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -29,6 +29,7 @@ final class S3Store implements ObjectStore {
     private final S3Url url;
     private final Duration timeout;
     private final Connections connections;
+    private final Credentials credentials = new Credentials();
     private @Nullable S3Client client;
     private boolean closed;
 
@@ -47,14 +48,16 @@ final class S3Store implements ObjectStore {
         if (client == null) {
             S3ClientBuilder builder = S3Client.builder()
                     .httpClient(UrlConnectionHttpClient.create(connections))
-                    .credentialsProvider(DefaultCredentialsProvider.builder().build())
+                    .credentialsProvider(credentials)
+                    .forcePathStyle(url.pathStyle())
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                     .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                     .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
-                    .overrideConfiguration(calls ->
-                            calls.apiCallAttemptTimeout(timeout).retryStrategy(retries -> retries.maxAttempts(3)));
+                    .overrideConfiguration(calls -> calls.addExecutionInterceptor(new WholeResponses())
+                            .apiCallAttemptTimeout(timeout)
+                            .retryStrategy(retries -> retries.maxAttempts(3)));
             if (url.endpoint() != null) {
-                builder.endpointOverride(url.endpoint()).forcePathStyle(true);
+                builder.endpointOverride(url.endpoint());
                 builder.region(new AwsRegionProviderChain(
                                 new SystemSettingsRegionProvider(),
                                 new AwsProfileRegionProvider(),
@@ -77,13 +80,23 @@ final class S3Store implements ObjectStore {
             if (e instanceof NoSuchKeyException && (action.equals("read") || action.equals("delete"))) {
                 throw new NoSuchFileException(locate(name), null, "no such object");
             }
-            throw failure(action, name, S3Failures.describe(e));
+            throw S3Failures.translate(cannot(action, name), e, action.equals("read"), credentials);
         }
     }
 
+    /** Returns a failure of the whole location. */
     IOException failure(String action, String name, String cause) {
-        String service = url.endpoint() == null ? "" : " at " + url.endpoint();
-        return new IOException("cannot " + action + " " + locate(name) + service + ": " + cause);
+        return new IOException(cannot(action, name) + cause);
+    }
+
+    /** Returns the failure of a download that has begun, which may pass whatever its cause. */
+    IOException brokenOff(String name, String progress, Exception cause) {
+        String start = cannot("read", name) + "the response broke off after " + progress + ": ";
+        return S3Failures.failure(true, FailureText.of(S3Failures.translate(start, cause, true, credentials)));
+    }
+
+    private String cannot(String action, String name) {
+        return "cannot " + action + " " + locate(name) + (url.endpoint() == null ? "" : " at " + url.endpoint()) + ": ";
     }
 
     @Override
@@ -136,7 +149,7 @@ final class S3Store implements ObjectStore {
 
     @Override
     public void put(String name, Content content) throws IOException {
-        Upload upload = new Upload(this, url, name, timeout);
+        Upload upload = new Upload(this, url, name, content, timeout);
         try {
             content.writeTo(upload);
             upload.complete();

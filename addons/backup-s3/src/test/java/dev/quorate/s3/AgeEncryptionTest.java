@@ -7,17 +7,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import dev.quorate.api.bucket.S3Server;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.snapshot.ObjectStore.Encryption;
+import dev.quorate.api.snapshot.ObjectStore.TransientException;
 import dev.quorate.api.waiting.Conditions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,6 +132,55 @@ class AgeEncryptionTest {
                     .isThrownBy(() -> decrypt(keys, object))
                     .withMessageContaining("truncated or altered");
         }
+    }
+
+    @Test
+    void passesOnTheFailureOfTheUnderlyingStream() throws Exception {
+        Encryption keys = keys(newKey());
+        byte[] whole = encrypt(keys, random(3 * CHUNK));
+        IOException failure = new TransientException("reset");
+        for (int size : List.of(0, 30, HEADER, CHUNK + TAG, HEADER + 2 * (CHUNK + TAG), whole.length - 1)) {
+            InputStream in = new SequenceInputStream(new ByteArrayInputStream(whole, 0, size), new InputStream() {
+                @Override
+                public int read() throws IOException {
+                    throw failure;
+                }
+
+                @Override
+                public int read(byte[] target, int offset, int length) throws IOException {
+                    throw failure;
+                }
+            });
+            assertThatThrownBy(() -> keys.decrypt(in).readAllBytes())
+                    .as("read %d", size)
+                    .isSameAs(failure);
+            OutputStream out = new OutputStream() {
+                private int written;
+
+                @Override
+                public void write(int value) throws IOException {
+                    if (written++ >= size) {
+                        throw failure;
+                    }
+                }
+            };
+            assertThatThrownBy(() -> {
+                        OutputStream plain = keys.encrypt(out);
+                        plain.write(new byte[3 * CHUNK]);
+                        plain.close();
+                    })
+                    .as("write %d", size)
+                    .isSameAs(failure);
+        }
+    }
+
+    @Test
+    void decryptsAnObjectWhoseHeaderArrivesInPieces() throws Exception {
+        Encryption keys = keys(newKey());
+        byte[] whole = encrypt(keys, random(CHUNK));
+        InputStream in = new SequenceInputStream(
+                new ByteArrayInputStream(whole, 0, 30), new ByteArrayInputStream(whole, 30, whole.length));
+        assertThat(keys.decrypt(in).readAllBytes()).isEqualTo(random(CHUNK));
     }
 
     @Test

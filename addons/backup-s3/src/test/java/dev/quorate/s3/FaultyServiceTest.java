@@ -6,25 +6,41 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.security.TlsProvider;
 import dev.quorate.api.snapshot.ObjectStore;
 import dev.quorate.api.snapshot.ObjectStore.Item;
 import dev.quorate.api.snapshot.ObjectStore.Page;
+import dev.quorate.api.snapshot.ObjectStore.TransientException;
+import dev.quorate.api.snapshot.ObjectStore.UnreadableException;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.security.PemTls;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Phaser;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -183,6 +199,7 @@ class FaultyServiceTest {
         ObjectStore store = store(head -> response(status, "", body));
         assertThatIOException()
                 .isThrownBy(() -> store.list("", "", ""))
+                .isExactlyInstanceOf(IOException.class)
                 .withMessageContainingAll("cannot list s3://bucket/p at http://127.0.0.1:", cause)
                 .withMessageNotContainingAny("hidden", "Exception")
                 .withNoCause();
@@ -210,12 +227,7 @@ class FaultyServiceTest {
 
     @Test
     void sendsOnlyWhatCompatibleServicesUnderstand() throws IOException {
-        ObjectStore store = store(head -> response(
-                200,
-                "ETag: e\r\n",
-                head.contains("?uploads")
-                        ? STARTED
-                        : head.startsWith("POST") ? "<Result><ETag>e</ETag></Result>" : ""));
+        ObjectStore store = store(FaultyServiceTest::acceptUpload);
         store.put("a", out -> out.write(1));
         store.put("a", out -> out.write(new byte[9 << 20]));
         assertThat(requests)
@@ -237,6 +249,7 @@ class FaultyServiceTest {
         assertThatIOException()
                 .isThrownBy(() ->
                         store.put("a", out -> assertThatIOException().isThrownBy(() -> out.write(new byte[9 << 20]))))
+                .isExactlyInstanceOf(IOException.class)
                 .withMessageContaining("access is denied");
         assertThat(requests)
                 .extracting(head -> head.substring(0, head.indexOf(' ')))
@@ -253,6 +266,7 @@ class FaultyServiceTest {
         if (content.isEmpty()) {
             assertThatIOException()
                     .isThrownBy(() -> store.get("a").readAllBytes())
+                    .isInstanceOf(TransientException.class)
                     .withMessageContaining("after 3 of 6 bytes");
         } else {
             assertThat(store.get("a")).hasContent(content);
@@ -268,6 +282,7 @@ class FaultyServiceTest {
         for (ObjectStore store : List.of(plain, store(head -> HANG))) {
             assertThatIOException()
                     .isThrownBy(() -> store.put("a", out -> out.write(part)))
+                    .isInstanceOf(TransientException.class)
                     .withMessageContaining("did not respond in time");
             assertThat(Thread.interrupted()).isFalse();
         }
@@ -280,6 +295,7 @@ class FaultyServiceTest {
         ObjectStore untrusted = store(head -> listing(""));
         assertThatIOException()
                 .isThrownBy(() -> untrusted.list("", "", ""))
+                .isExactlyInstanceOf(IOException.class)
                 .withMessageContainingAll("not trusted", "ca-file=");
         parameters = "?ca-file=" + ca + "&endpoint=https://127.0.0.1:";
         assertThat(store(head -> listing("")).list("", "", "").items()).isEmpty();
@@ -309,8 +325,361 @@ class FaultyServiceTest {
         set("aws.endpointUrlSts", "http://127.0.0.1:" + serve(head -> response(403, "", denied)));
         assertThatIOException()
                 .isThrownBy(() -> store(head -> listing("")).list("", "", ""))
+                .isExactlyInstanceOf(IOException.class)
                 .withMessageContaining("credentials of the role: no trust")
                 .withMessageNotContainingAny("hidden", "Provider");
+
+        set("aws.endpointUrlSts", "http://127.0.0.1:" + serve(head -> response(503, "", "")));
+        assertThatIOException()
+                .isThrownBy(() -> store(head -> listing("")).list("", "", ""))
+                .isInstanceOf(TransientException.class)
+                .withMessageContaining("credentials of the role");
+    }
+
+    private void useProfile(String properties) throws IOException {
+        System.clearProperty("aws.accessKeyId");
+        set("aws.profile", "operator");
+        set(
+                "aws.configFile",
+                Files.writeString(folder.resolve("config"), "[profile operator]\n" + properties)
+                        .toString());
+    }
+
+    @Test
+    void retriesAFailedRenewalOfCredentials() throws IOException {
+        ObjectStore store = store(head -> listing(""));
+        store.list("", "", "");
+        System.clearProperty("aws.accessKeyId"); // the source that has worked now fails
+        assertThatIOException()
+                .isThrownBy(() -> store.list("", "", ""))
+                .isInstanceOf(TransientException.class)
+                .withMessageContaining("cannot renew the credentials")
+                .withMessageNotContainingAny("hidden", "Provider");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "region = a, no credentials for profile 'operator'",
+        "aws_access_key_id = hidden-id, aws_secret_access_key",
+        "login_session = arn:aws:iam::1:user/a, \"aws login\" are not supported",
+        "credential_process = false, process",
+    })
+    void saysWhyAProfileHasFailed(String property, String cause) throws IOException {
+        useProfile(property);
+        assertThatIOException()
+                .isThrownBy(() -> store(head -> listing("")).list("", "", ""))
+                .isExactlyInstanceOf(IOException.class)
+                .withMessageContainingAll("credentials of the AWS profile: ", cause)
+                .withMessageNotContainingAny("hidden", "Provider", "ProfileFile");
+    }
+
+    @Test
+    void usesAProfileWithSingleSignOn() throws Exception {
+        Path home = Path.of(System.getenv().getOrDefault("HOME", ""));
+        assertThat(home)
+                .as("the build sets HOME, so that no real token is read")
+                .endsWithRaw(Path.of("target", "home"));
+        useProfile("""
+                sso_session = work
+                sso_account_id = 1
+                sso_role_name = backup
+                [sso-session work]
+                sso_region = us-east-1
+                sso_start_url = http://127.0.0.1:0
+                """);
+        set("aws.endpointUrlSso", "http://127.0.0.1:" + serve(head -> response(200, "", """
+                {"roleCredentials": {"accessKeyId": "sso-id", "secretAccessKey": "k", "sessionToken": "t",
+                "expiration": 32000000000000}}""")));
+        String name =
+                HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest("work".getBytes(ISO_8859_1)));
+        Path token = Files.createDirectories(home.resolve(".aws/sso/cache")).resolve(name + ".json");
+        Files.deleteIfExists(token);
+        assertThatIOException()
+                .isThrownBy(() -> store(head -> listing("")).list("", "", ""))
+                .withMessageContainingAll("AWS profile", "aws sso login");
+        Files.writeString(token, "{\"accessToken\": \"a\", \"expiresAt\": \"2999-01-01T00:00:00Z\"}");
+        store(head -> listing("")).list("", "", "");
+        assertThat(requests).last().asString().contains("Credential=sso-id/");
+    }
+
+    private static String error(int status, String code, String message) {
+        return response(status, "", "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "500, InternalError, Try again, transient, transient",
+        "502, '', '', transient, transient",
+        "503, SlowDown, Reduce your request rate, transient, transient",
+        "429, '', '', transient, transient",
+        "400, RequestTimeout, Idle, transient, transient",
+        "400, ExpiredToken, The token has expired, transient, transient",
+        "400, KMS.ThrottlingException, Rate exceeded, transient, transient",
+        "403, InvalidObjectState, Not valid for the storage class, object, location",
+        "400, KMS.DisabledException, key/1 is disabled, object, location",
+        "403, AccessDenied, not authorized to perform: kms:Decrypt, object, location",
+        "403, AccessDenied, not authorized to perform: s3:GetObject on kms.example, location, location",
+        "403, SignatureDoesNotMatch, Check your key, location, location",
+        "404, NoSuchBucket, No such bucket, location, location",
+        "501, NotImplemented, KMS is not configured, location, location",
+    })
+    void classifiesAndExplainsAResponse(int status, String code, String message, String read, String write)
+            throws IOException {
+        Map<String, Class<? extends IOException>> classes = Map.of(
+                "transient",
+                TransientException.class,
+                "object",
+                UnreadableException.class,
+                "location",
+                IOException.class);
+        ObjectStore store = store(head -> error(status, code, message));
+        ObjectStore resumed = store(head -> head.contains("Range: ")
+                ? error(status, code, message)
+                : response(200, "ETag: e\r\n", "abcdef").replace("def", ""));
+        for (ObjectStore each : List.of(store, resumed)) {
+            assertThatIOException()
+                    .isThrownBy(() -> each.get("a").readAllBytes())
+                    .isExactlyInstanceOf(classes.get(read))
+                    .withMessageContaining(message);
+        }
+        assertThatIOException()
+                .isThrownBy(() ->
+                        store.put("a", out -> assertThatIOException().isThrownBy(() -> out.write(new byte[9 << 20]))))
+                .isExactlyInstanceOf(classes.get(write))
+                .withMessageContaining(message);
+    }
+
+    @Test
+    void takesALostConnectionForTransient() throws Exception {
+        String whole = listing("");
+        for (int missing : List.of(5, whole.length() - whole.indexOf('<'))) {
+            ObjectStore store = store(head -> whole.substring(0, whole.length() - missing));
+            assertThatIOException()
+                    .isThrownBy(() -> store.list("", "", ""))
+                    .isInstanceOf(TransientException.class)
+                    .withMessageContaining("broke off");
+        }
+        try (Socket unused = new Socket()) {
+            unused.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            try (ObjectStore refused = new S3Provider().open("s3://bucket" + parameters + unused.getLocalPort())) {
+                assertThatIOException().isThrownBy(() -> refused.get("a")).isInstanceOf(TransientException.class);
+            }
+        }
+        try (Credentials credentials = new Credentials()) {
+            assertThat(S3Failures.translate("", new UnknownHostException("a"), true, credentials))
+                    .isInstanceOf(TransientException.class);
+        }
+    }
+
+    @Test
+    void takesAnotherProtocolForAWrongLocation() throws IOException {
+        ObjectStore store = store(head -> "SSH-2.0-OpenSSH\r\n\r\n");
+        assertThatIOException()
+                .isThrownBy(() -> store.list("", "", ""))
+                .isExactlyInstanceOf(IOException.class)
+                .withMessageContaining("not that of an S3 service");
+    }
+
+    @Test
+    void quotesOneBoundedLineWithoutSecrets() throws IOException {
+        set("aws.sessionToken", "hidden-token");
+        for (String rest : List.of(
+                "hidden-id hidden-key hidden-token",
+                "\nhidden",
+                "The Canonical String should have been 'GET hidden'",
+                "AWS4-HMAC-SHA256 hidden",
+                "hidden%2B".repeat(9),
+                "a\t\u00c2\u009b ".repeat(999))) {
+            ObjectStore store = store(head -> error(403, "SignatureDoesNotMatch", "Wrong signature. " + rest));
+            assertThatIOException()
+                    .isThrownBy(() -> store.list("", "", ""))
+                    .withMessageContaining("Wrong signature.")
+                    .withMessageNotContaining("hidden")
+                    .withMessageMatching("[ -~]{1,800}");
+        }
+    }
+
+    private static String acceptUpload(String head) {
+        return response(
+                200,
+                "ETag: e\r\n",
+                head.contains("?uploads") ? STARTED : head.startsWith("POST") ? "<Result><ETag>e</ETag></Result>" : "");
+    }
+
+    private static String header(String head, String name) {
+        Matcher value = Pattern.compile("(?i)\n" + name + ": (.*)").matcher(head);
+        return value.find() ? value.group(1) : "";
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', '', ''",
+        "sse=AES256, AES256, ''",
+        "sse=aws:kms, aws:kms, ''",
+        "sse-kms-key-id=arn:aws:kms:a:1:key/2, aws:kms, arn:aws:kms:a:1:key/2",
+    })
+    void asksForServerSideEncryptionWhenItCreatesAnObject(String parameter, String algorithm, String key)
+            throws IOException {
+        parameters = "?" + parameter + "&endpoint=http://127.0.0.1:";
+        ObjectStore store = store(FaultyServiceTest::acceptUpload);
+        store.put("a", out -> out.write(1));
+        store.put("a", out -> out.write(new byte[9 << 20]));
+        assertThat(requests)
+                .extracting(head -> header(head, "x-amz-server-side-encryption"))
+                .containsExactly(algorithm, algorithm, "", "", "");
+        assertThat(requests)
+                .extracting(head -> header(head, "x-amz-server-side-encryption-aws-kms-key-id"))
+                .containsExactly(key, key, "", "", "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "200, 9437184, own, true, HEAD",
+        "200, 9437184, none, true, HEAD",
+        "200, 9437184, other, false, DELETE /bucket/p/a?uploadId",
+        "200, 5, own, false, DELETE /bucket/p/a HTTP",
+        "503, 0, none, false, DELETE /bucket/p/a HTTP",
+    })
+    void acceptsOrDeletesTheObjectAfterALostCompletion(
+            int status, int bytes, String mark, boolean accepted, String last) throws IOException {
+        AtomicInteger completions = new AtomicInteger();
+        ObjectStore store = store(head -> {
+            if (head.startsWith("HEAD")) {
+                String value = mark.equals("own") ? header(requests.get(0), "x-amz-meta-upload") : mark;
+                return response(status, mark.equals("none") ? "" : "X-Amz-Meta-Upload: " + value + "\r\n", "")
+                        .replace("Length: 0", "Length: " + bytes);
+            } else if (head.startsWith("POST") && head.contains("uploadId")) {
+                return completions.getAndIncrement() == 0
+                        ? acceptUpload(head).replace("</Result>", "")
+                        : error(404, "NoSuchUpload", "");
+            }
+            return acceptUpload(head);
+        });
+        ObjectStore.Content content = out -> out.write(new byte[9 << 20]);
+        if (accepted) {
+            store.put("a", content);
+        } else {
+            assertThatIOException().isThrownBy(() -> store.put("a", content)).isInstanceOf(TransientException.class);
+        }
+        assertThat(requests).last().asString().startsWith(last);
+    }
+
+    /** Returns content that knows its expected size only once it writes. */
+    static ObjectStore.Content expecting(long expected, byte[] bytes) {
+        return new ObjectStore.Content() {
+            private boolean started;
+
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                out.write(bytes, 0, 200); // as the header of age
+                started = true;
+                out.write(bytes, 200, bytes.length - 200);
+            }
+
+            @Override
+            public long expectedBytes() {
+                return started ? expected : 0;
+            }
+        };
+    }
+
+    @Test
+    void choosesOnePartSizeAndRejectsTooLargeAnObjectAtOnce() throws IOException {
+        ObjectStore store = store(FaultyServiceTest::acceptUpload);
+        assertThatIOException()
+                .isThrownBy(() -> store.put("a", expecting(1251L << 30, new byte[9 << 20])))
+                .isExactlyInstanceOf(IOException.class)
+                .withMessageContaining("limit is 1,250 GiB");
+        assertThat(requests).isEmpty();
+        store.put("a", expecting(100L << 30, new byte[27 << 20]));
+        assertThat(requests)
+                .filteredOn(head -> head.startsWith("PUT"))
+                .extracting(head -> Integer.parseInt(header(head, "Content-Length")))
+                .containsExactly(13 << 20, 13 << 20, 1 << 20);
+    }
+
+    @Test
+    void namesTheBucketInTheHostIfAsked() throws IOException {
+        int port = serve(head -> listing(""));
+        set("http.proxyHost", "127.0.0.1"); // so that no name is resolved
+        set("http.proxyPort", String.valueOf(port));
+        try (ObjectStore store =
+                new S3Provider().open("s3://bucket?addressing-style=virtual&endpoint=http://localhost:" + port)) {
+            store.list("", "", "");
+        }
+        assertThat(header(requests.get(0), "Host")).isEqualTo("bucket.localhost:" + port);
+    }
+
+    @Test
+    void trustsTheDefaultCasOfTheOtherClientsAndChecksTheHost() throws Exception {
+        assertThat(Adapters.INSTALLED.first(TlsProvider.class)).containsInstanceOf(PemTls.class);
+        Path ca = useTls();
+        set("quorate.authorities.file", folder.resolve("missing.pem").toString());
+        parameters = "?endpoint=https://127.0.0.1:";
+        assertThatIOException()
+                .isThrownBy(() -> store(head -> listing("")).list("", "", ""))
+                .withMessageContainingAll("not trusted", "missing.pem");
+        set(
+                "quorate.authorities.file",
+                Files.writeString(ca, Files.readString(ca).substring(1)).toString()); // no byte order mark
+        assertThat(store(head -> listing("")).list("", "", "").items()).isEmpty();
+        parameters = "?endpoint=https://localhost:";
+        assertThatIOException()
+                .isThrownBy(() -> store(head -> listing("")).list("", "", ""))
+                .isExactlyInstanceOf(IOException.class)
+                .withMessageContainingAll("not trusted", "x509");
+    }
+
+    @Test
+    void reusesTheConnectionsOfSixteenReaders() throws Exception {
+        parameters = "?ca-file=" + useTls() + "&endpoint=https://127.0.0.1:";
+        ServerSocket listener = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        open.add(listener);
+        AtomicInteger connections = new AtomicInteger();
+        Phaser allAsked = new Phaser(16);
+        byte[] object = response(200, "ETag: e\r\n", "abc")
+                .replace("close", "keep-alive")
+                .getBytes(ISO_8859_1);
+        start(() -> {
+            while (!listener.isClosed()) {
+                Socket socket = listener.accept();
+                open.add(socket);
+                connections.incrementAndGet();
+                start(() -> {
+                    var in = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
+                    for (String line = in.readLine(); line != null; line = in.readLine()) {
+                        if (line.isEmpty()) {
+                            allAsked.arriveAndAwaitAdvance();
+                            socket.getOutputStream().write(object);
+                        }
+                    }
+                    return 0;
+                });
+            }
+            return 0;
+        });
+        try (ObjectStore store = new S3Provider().open("s3://bucket" + parameters + listener.getLocalPort())) {
+            for (int round = 0; round < 3; round++) {
+                List<FutureTask<Integer>> readers = new ArrayList<>();
+                for (int i = 0; i < 16; i++) {
+                    readers.add(start(() -> {
+                        try (var in = store.get("a")) {
+                            return in.readAllBytes().length;
+                        }
+                    }));
+                }
+                for (FutureTask<Integer> reader : readers) {
+                    assertThat(reader.get()).isEqualTo(3);
+                }
+            }
+        }
+        assertThat(connections).hasValue(16);
+    }
+
+    private static FutureTask<Integer> start(Callable<Integer> work) {
+        FutureTask<Integer> task = new FutureTask<>(work);
+        new Thread(task, "concurrent").start();
+        return task;
     }
 
     @Test
@@ -325,6 +694,7 @@ class FaultyServiceTest {
         ObjectStore missing = store(head -> listing(""));
         assertThatIOException()
                 .isThrownBy(() -> missing.list("", "", ""))
+                .isExactlyInstanceOf(IOException.class)
                 .withMessageContaining("found no credentials");
     }
 }

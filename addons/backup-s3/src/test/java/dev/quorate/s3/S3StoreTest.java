@@ -76,8 +76,17 @@ class S3StoreTest {
     }
 
     @Test
+    void storesAnObjectInLargerParts() throws IOException {
+        try (ObjectStore store = new S3Provider().open(url("large"))) {
+            store.put("object", FaultyServiceTest.expecting(100L << 30, random(2 * PART)));
+            assertThat(Arrays.mismatch(store.get("object").readAllBytes(), random(2 * PART)))
+                    .isNegative();
+        }
+    }
+
+    @Test
     void listsOneLevelBelowAnOddPrefix() throws IOException {
-        String prefix = "a b+c%20#ü&=@";
+        String prefix = "a b+c%20ü&=@";
         try (ObjectStore store = new S3Provider().open(url(prefix + "//"));
                 ObjectStore neighbour = new S3Provider().open(url(prefix + "2"))) {
             assertThat(store.list("", "", "")).isEqualTo(new Page(List.of(), ""));

@@ -25,7 +25,9 @@ class S3UrlTest {
         "s3://bucket, s3://bucket",
         "s3://bucket/, s3://bucket",
         "s3://bucket//a//b/?region=eu-west-1&, s3://bucket/a/b",
-        "s3://bucket/a b+c%20#ü@x:y, s3://bucket/a b+c%20#ü@x:y",
+        "s3://bucket/a b+c%20ü@x:y, s3://bucket/a b+c%20ü@x:y",
+        "S3://bucket/a, s3://bucket/a",
+        "' s3://bucket/a/? region=a & sse=AES256 ', s3://bucket/a",
     })
     void normalizesThePrefix(String url, String located) {
         try (ObjectStore store = provider.open(url)) {
@@ -37,7 +39,14 @@ class S3UrlTest {
     @Test
     void decodesParameters() {
         assertThat(S3Url.parse("s3://bucket/a?endpoint=https%3A%2F%2F127.0.0.1:9000&region=auto&ca-file=C:\\a+b 5%"))
-                .isEqualTo(new S3Url("bucket", "a/", URI.create("https://127.0.0.1:9000"), "auto", "C:\\a+b 5%"));
+                .isEqualTo(new S3Url(
+                        "bucket",
+                        "a/",
+                        URI.create("https://127.0.0.1:9000"),
+                        "auto",
+                        "C:\\a+b 5%",
+                        true,
+                        new S3Url.ServerEncryption(null, null)));
     }
 
     @ParameterizedTest
@@ -58,6 +67,18 @@ class S3UrlTest {
         "s3://bucket/a&region=HIDDEN, must follow a \"?\"",
         "s3://bucket/a/../b, the prefix contains",
         "s3://, bucket name",
+        "s3://bucket/a#HIDDEN, must not contain \"#\"",
+        "s3://bucket?region=a#HIDDEN, must not contain \"#\"",
+        "\"s3://bucket/a\", remove the quotes",
+        "s3://bucket/a\", a space or a quote",
+        "s3://bucket/a ?region=a, a space or a quote",
+        "https://bucket.s3.eu-west-1.amazonaws.com/a, as s3://BUCKET/PREFIX?region=REGION",
+        "s3://bucket.s3.amazonaws.com/a, bucket name alone",
+        "s3://bucket/a&sse=AES256, must follow a \"?\"",
+        "s3://bucket?sse=HIDDEN, sse must be AES256",
+        "s3://bucket?sse=AES256&sse-kms-key-id=HIDDEN, needs sse=aws:kms",
+        "s3://bucket?sse-kms-key-id=HIDDEN%0A, alias or ARN",
+        "s3://bucket?addressing-style=HIDDEN, path or virtual",
         "s3://HIDDEN/a, bucket name",
         "s3://127.0.0.1:9000/bucket, belongs in ?endpoint=",
         "s3://bucket?ca-file=missing.pem, cannot read the CA file missing.pem: no such file",
