@@ -100,10 +100,9 @@ def navigation(documents: list[str]) -> Navigation:
         elif row := re.match(r"\| \[(.*?)]\(([^)#]+)", line):
             path = resolve(INDEX, row[2])
             unlisted.pop(path, None)
-            inside = [name for name in unlisted if name.startswith(f"{path}/")]
-            for name in inside:
-                del unlisted[name]
-            section.append({row[1]: [{"Overview": page_of(path)}, *inside] if inside else page_of(path)})
+            for name in [name for name in unlisted if name.startswith(f"{path}/")]:
+                del unlisted[name]  # a folder has one entry, whose page lists its files
+            section.append({row[1].replace("`", ""): page_of(path)})
     tabs.append({"Javadoc": "javadoc/index.html"})
     return [*tabs, {"More": [*unlisted]}] if unlisted else tabs
 
