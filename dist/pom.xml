@@ -9,6 +9,7 @@
 
   <properties>
     <module.name>dev.quorate.dist</module.name>
+    <archives>now</archives> <!-- with "later", the launchers create the class-data archives in the background -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -86,6 +87,7 @@
                 <argument>${project.build.directory}</argument>
                 <argument>${project.build.finalName}.jar</argument>
                 <argument>${project.version}</argument>
+                <argument>${archives}</argument>
               </arguments>
             </configuration>
           </execution>

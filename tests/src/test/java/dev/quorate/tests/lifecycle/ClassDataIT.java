@@ -65,6 +65,24 @@ class ClassDataIT {
         Conditions.await("the end of the creation", () -> !Files.exists(lock));
     }
 
+    @Test
+    @Timeout(240)
+    void recordsTheClassesThatTheBuildHasLeftOut(@TempDir Path work) throws IOException, InterruptedException {
+        Path home = work.resolve("home");
+        Program archiving = Program.run(List.of(
+                "sh",
+                "-ec",
+                "cp -R \"$1\" \"$2\"; cd \"$2\"; rm -f lib/*.classes lib/*.jsa; bin/quorate-archive-classes quoratectl",
+                "sh",
+                TestPrograms.quorate().resolveSibling("..").normalize().toString(),
+                home.toString()));
+
+        assertThat(archiving).isEqualTo(new Program(0, "", ""));
+        assertThat(usesArchive(home)).isTrue();
+        assertThat(prints(home, "-XX:+PrintSharedArchiveAndExit", "sun.security.ssl.Finished"))
+                .isTrue();
+    }
+
     private static boolean usesArchive(Path home) throws IOException, InterruptedException {
         return prints(home, "-Xlog:class+load:stderr", "dev.quorate.ctl.Main source: shared objects file");
     }

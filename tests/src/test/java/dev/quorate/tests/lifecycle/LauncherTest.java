@@ -277,6 +277,7 @@ class LauncherTest {
                 work='%s'
                 case $* in
                   *AOTMode=record*) touch training ;;
+                  *DumpLoadedClassList=loaded*) touch loaded; echo '"serving client traffic insecurely","address":"a:1"' ;;
                   *-Xshare:dump* | *AOTMode=create*) echo "$NICE" >> "$work/dumps"; echo noise; touch archive; %s ;;
                   *) for word; do case $word in *.jsa | *.aot) echo "$word" ;; esac; done ;;
                 esac""".formatted(work, dump));
@@ -346,6 +347,28 @@ class LauncherTest {
     }
 
     @Test
+    void trainsFirstIfTheBuildHasLeftThatOut() throws IOException, InterruptedException {
+        installArchivingInForeground("17", ":");
+
+        assertThat(archiveAfter("mv home/lib/quorated.classes home/lib/untrained"))
+                .isEmpty();
+
+        assertThat(archiveAfter(":")).startsWith("-XX:SharedArchiveFile=");
+        assertThat(createdFiles()).singleElement().asString().endsWith(".jsa");
+    }
+
+    @Test
+    void discardsAnArchiveOfJarsThatWereRebuiltMeanwhile() throws IOException, InterruptedException {
+        installArchivingInForeground("17", "echo 1 > \"$work/home/lib/checksum\"");
+        archiveAfter("mv home/lib/quorated.classes home/lib/untrained");
+        assertThat(createdFiles()).singleElement().asString().contains(".tried-");
+
+        assertThat(archiveAfter(":")).isEmpty();
+
+        assertThat(archiveAfter(":")).startsWith("-XX:SharedArchiveFile=");
+    }
+
+    @Test
     void keepsThreeArchives() throws IOException, InterruptedException {
         installArchivingInForeground("17", ":");
         archiveAfter("for i in 1 2 3 4; do touch -t 200${i}01010000 home/lib/quorated-17-$i.jsa; done");
@@ -386,6 +409,7 @@ class LauncherTest {
                 "export QUORATE_AUTO_ARCHIVE=false",
                 "export QUORATE_JAVA_OPTS=-Xshare:off",
                 "echo MemTotal: 500000 kB > meminfo",
+                "mv home/lib/quorated.classes home/lib/untrained; echo MemTotal: 1500000 kB > meminfo",
                 "rm home/lib/quorated.classes"
             })
     void createsNoArchive(String commands) throws IOException, InterruptedException {

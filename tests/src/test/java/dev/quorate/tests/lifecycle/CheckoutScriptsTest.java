@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.tests.harness.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs {@code ./quorated} and {@code ./quoratectl} of a checkout, with a fake Maven that runs the file "during". */
+@Tag("slow")
+@EnabledOnOs(OS.LINUX)
+class CheckoutScriptsTest {
+    private static final String MAVEN = """
+            #!/bin/sh
+            set -e
+            echo "$*" >> builds
+            rm -f dist/target/assembled
+            mkdir -p dist/target/quorate/bin
+            for name in quorated quoratectl; do
+              printf '#!/bin/sh\\n[ ! -e /dev/fd/9 ] && echo %s\\n' $name > dist/target/quorate/bin/$name
+              chmod +x dist/target/quorate/bin/$name
+            done
+            . ./during
+            touch dist/target/assembled
+            """;
+
+    @TempDir
+    Path work;
+
+    @BeforeEach
+    void install() throws IOException, InterruptedException {
+        Files.writeString(Files.createDirectory(work.resolve("tools")).resolve("mvn"), MAVEN);
+        Path top = Path.of("..").toAbsolutePath();
+        run("cp '" + top + "'/quorate{d,ctl} .; chmod +x tools/mvn; touch during; touch -t 200101010000 pom.xml");
+    }
+
+    private List<String> run(String commands) throws IOException, InterruptedException {
+        Program result = Program.run(
+                List.of("bash", "-ec", "cd \"$1\"; PATH=$1/tools:$PATH; " + commands, "bash", work.toString()));
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        return result.out().lines().toList();
+    }
+
+    private List<String> builds() throws IOException {
+        return Files.readAllLines(work.resolve("builds"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"flock", "perl"})
+    void waitsForTheBuildOfAnotherCommand(String locker) throws IOException, InterruptedException {
+        Files.writeString(work.resolve("during"), "touch began; until grep -qs waiting second; do sleep 0.05; done");
+
+        List<String> started = run("for tool in bash dirname readlink find mkdir touch rm chmod grep sleep " + locker
+                + "; do ln -s \"$(command -v $tool)\" tools; done; PATH=$1/tools; "
+                + "./quorated & until [ -e began ]; do sleep 0.05; done; ./quoratectl 2> second; wait $!");
+
+        assertThat(started).containsExactlyInAnyOrder("quorated", "quoratectl");
+        assertThat(builds()).singleElement().asString().contains("-Darchives=later");
+    }
+
+    @Test
+    void buildsAgainAfterAKilledBuild() throws IOException, InterruptedException {
+        assertThat(
+                        run(
+                                "echo 'kill -KILL $$' > during; ./quorated || echo failed; : > during; ./quoratectl; ./quorated"))
+                .containsExactly("failed", "quoratectl", "quorated");
+        assertThat(builds()).hasSize(2);
+    }
+
+    @Test
+    void buildsAgainAfterAChangeDuringTheBuild() throws IOException, InterruptedException {
+        Files.writeString(work.resolve("during"), "until [ pom.xml -nt target/build-began ]; do touch pom.xml; done");
+
+        run("./quorated; : > during; ./quoratectl; ./quorated");
+
+        assertThat(builds()).hasSize(2);
+    }
+}
