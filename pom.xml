@@ -242,7 +242,14 @@
           <executions>
             <execution>
               <id>default-jar</id>
-              <configuration><archive><manifestEntries><Automatic-Module-Name>${module.name}</Automatic-Module-Name></manifestEntries></archive></configuration>
+              <configuration>
+                <archive>
+                  <manifestEntries>
+                    <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
+                    <Implementation-Version>${build.version}</Implementation-Version>
+                  </manifestEntries>
+                </archive>
+              </configuration>
             </execution>
           </executions>
         </plugin>
@@ -288,6 +295,15 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.1</version>
+        <executions>
+          <execution>
+            <id>build-version</id><phase>initialize</phase><goals><goal>bsh-property</goal></goals>
+            <configuration><source>source(session.getRequest().getMultiModuleProjectDirectory() + "/.mvn/build-version.bsh");</source></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
         <configuration>
@@ -471,7 +487,7 @@
     </profile>
     <profile>
       <!-- Builds without tests and static checks. mvn -Dquick install gives the libraries and the contract tests of core-api.
-           mvn -Dquick=dist -pl dist -am package gives the distribution; the script quorated does this.
+           mvn -Dquick=dist -pl dist -am package gives the distribution; the script quorated does this, with -Darchives=later.
            Goals that resolve test dependencies must not run, because test jars are not built. -->
       <id>quick</id>
       <activation><property><name>quick</name></property></activation>

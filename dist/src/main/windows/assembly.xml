@@ -7,7 +7,7 @@
   <includeBaseDirectory>false</includeBaseDirectory>
   <files>
     <file><source>src/main/windows/quorated.cmd</source><outputDirectory>bin</outputDirectory><filtered>true</filtered><lineEnding>crlf</lineEnding></file>
-    <file><source>src/main/windows/quoratectl.cmd</source><outputDirectory>bin</outputDirectory><lineEnding>crlf</lineEnding></file>
+    <file><source>src/main/windows/quoratectl.cmd</source><outputDirectory>bin</outputDirectory><filtered>true</filtered><lineEnding>crlf</lineEnding></file>
     <file><source>src/main/windows/find-java.cmd</source><outputDirectory>lib</outputDirectory><lineEnding>crlf</lineEnding></file>
     <file><source>src/main/packages/COPYRIGHTS.txt</source><outputDirectory>licenses</outputDirectory></file>
     <file><source>../addons/shaded/src/main/resources/META-INF/netty-NOTICE</source><outputDirectory>licenses</outputDirectory></file>

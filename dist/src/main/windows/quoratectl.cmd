@@ -10,7 +10,7 @@ set QUORATE_ARGUMENTS=%*
 "%QUORATE_JAVA%" -Xlog:disable -Xlog:all=error:stderr -XX:+DisplayVMOutputToStderr --enable-native-access=ALL-UNNAMED ^
   -Djdk.console=java.base -Djdk.lang.Process.allowAmbiguousCommands=false ^
   -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=ERROR ^
-  "-Dquorate.rocksdb.library=%QUORATE_LIB%\rocksdb" %QUORATE_JAVA_OPTS% ^
+  -Dquorate.version=${build.version} "-Dquorate.rocksdb.library=%QUORATE_LIB%\rocksdb" %QUORATE_JAVA_OPTS% ^
   -cp "%QUORATE_LIB%\*;%QUORATE_LIB%\rocksdb" dev.quorate.ctl.Main
 exit /b %ERRORLEVEL%
 

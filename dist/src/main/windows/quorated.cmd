@@ -10,7 +10,7 @@ if errorlevel 1 exit /b 1
   -Dslf4j.internal.verbosity=WARN -Djava.util.logging.config.class=java.lang.Object ^
   -Dio.netty.noUnsafe=false -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false ^
   -Dio.netty.handler.codec.http.defaultStrictLineParsing=false ^
-  -Dquorate.version=${project.version} "-Dquorate.rocksdb.library=%QUORATE_LIB%\rocksdb" %QUORATE_JAVA_OPTS% ^
+  -Dquorate.version=${build.version} "-Dquorate.rocksdb.library=%QUORATE_LIB%\rocksdb" %QUORATE_JAVA_OPTS% ^
   -cp "%QUORATE_LIB%\*;%QUORATE_LIB%\rocksdb;%QUORATE_LIB%\ext\*" dev.quorate.dist.Main %*
 exit /b %ERRORLEVEL%
 

@@ -34,6 +34,9 @@ public final class ToolCommands {
             console.out()
                     .println(program + " version: " + version)
                     .println("API version: " + version.substring(0, version.lastIndexOf('.')));
+            if (program.equals("quoratectl")) { // under etcd's names, the output is etcd's
+                console.out().println("Quorate Version: " + System.getProperty("quorate.version", "unknown"));
+            }
         });
     }
 

@@ -7,6 +7,7 @@ import dev.quorate.log.Logs;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.runtime.StartWaits;
+import dev.quorate.spi.BuildVersion;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -40,6 +41,7 @@ final class MemberStart {
 
     MemberStart(Function<StartWaits, RunningMember> launch, BooleanSupplier shuttingDown) {
         this.shuttingDown = shuttingDown;
+        LOG.atInfo().addKeyValue("quorate-version", BuildVersion.TEXT).log("starting an embedded member");
         launched =
                 CompletableFuture.supplyAsync(() -> launch.apply(waits), task -> runOnNewThread("quorate-start", task));
     }

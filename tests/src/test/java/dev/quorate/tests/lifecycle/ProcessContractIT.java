@@ -101,6 +101,9 @@ class ProcessContractIT {
         String version = printed.substring(printed.lastIndexOf(' ')).strip();
         assertThat(version).containsPattern("\\+\\d{14}\\.");
         assertThat(Program.run(List.of(OURS, "--version=true")).out()).isEqualTo(printed);
+        Path ctl = TestPrograms.quorate().resolveSibling("../bin/quoratectl");
+        assertThat(Program.run(List.of(ctl.toString(), "version")).out())
+                .endsWith("Quorate Version: " + version + "\n");
         try (ServerProcess server = start()) {
             assertThat(server.log()).anyMatch(line -> line.contains("\"quorate-version\":\"" + version + "\""));
             HttpRequest metrics = HttpRequest.newBuilder(URI.create("http://" + server.endpoint() + "/metrics"))

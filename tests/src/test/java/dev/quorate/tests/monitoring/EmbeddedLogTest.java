@@ -48,6 +48,13 @@ class EmbeddedLogTest {
     }
 
     @Test
+    void namesTheBuildAtStartup() {
+        assertThat(logOf(() -> EmbeddedMember.inMemory().start().close()))
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .anyMatch(line -> line.matches("starting an embedded member quorate-version=\\d\\S*\\+\\S+"));
+    }
+
+    @Test
     void aMemberWithoutPortsDoesNotWarnAboutTokens() {
         assertThat(logOf(() -> EmbeddedMember.inMemory().start().close()))
                 .extracting(ILoggingEvent::getFormattedMessage)

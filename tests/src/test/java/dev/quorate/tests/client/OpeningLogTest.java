@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.Quorate;
+import org.junit.jupiter.api.Test;
+
+/** A bug report can name the library's build. */
+class OpeningLogTest {
+    @Test
+    void namesTheBuild() throws InterruptedException {
+        try (LibraryLog log = new LibraryLog("opening a store scheme=mem")) {
+            Quorate.open("mem:").close();
+
+            assertThat(log.next().getMessage())
+                    .matches(".* quorate-version=\\d\\S*\\+(\\d{14}\\.[0-9a-f]{8,}(\\.dirty)?|unknown)");
+        }
+    }
+}
