@@ -31,7 +31,8 @@ final class BackupCommands {
                 .description("""
                     Lists, verifies and fetches scheduled backups.
 
-                    A location is a backup directory, or s3://BUCKET/PREFIX[?endpoint=URL&region=R&ca-file=PATH].
+                    A location is a backup directory, or s3://BUCKET/PREFIX[?NAME=VALUE&...].
+                    The parameters are endpoint, region, addressing-style and ca-file.
                     Credentials come from the usual sources of AWS, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.\
                     """)
                 .inheritedFlags(Flag.string("backup-key-file", "", "file with the age keys of a bucket"))

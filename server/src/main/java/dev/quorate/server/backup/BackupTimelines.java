@@ -182,16 +182,16 @@ public final class BackupTimelines {
     /** The last backup of a timeline may stay for its lost writes, while the retention deletes those of later ones. */
     private void requireNoSuccessorAt(TimelineId id, long millis) {
         boolean ended = spansOf(id).stream().allMatch(span -> span.last.millis() < millis);
+        Ancestry earlier = originOf(id).timeline().ancestry();
         for (Span span : ended ? spans : List.<Span>of()) {
-            BackupOrigin origin = originOf(span.timeline);
-            Ancestry later = origin.timeline().ancestry();
-            boolean descends = later.descendsFrom(id)
-                    && origin.owner().matches(originOf(id).owner());
+            Ancestry later = originOf(span.timeline).timeline().ancestry();
+            // At any address, since the cluster may have moved.
+            boolean continues = later.descendsFrom(id) || supersedes(span.timeline, id);
             // Only its own records tell when a timeline began.
             boolean unknown = later.forks().keySet().stream()
-                    .dropWhile(ancestor -> !ancestor.equals(id))
+                    .filter(ancestor -> !earlier.descendsFrom(ancestor))
                     .anyMatch(ancestor -> spansOf(ancestor).isEmpty());
-            if ((later.beganMillis() <= millis || unknown) && (descends || succeeds(span.timeline, id))) {
+            if ((later.beganMillis() <= millis || unknown) && continues) {
                 throw new SnapshotException(
                         catalog.store.locate("") + " has no backup of the timeline that the cluster may have had at "
                                 + Instant.ofEpochMilli(millis) + ". The last state before that is --timeline="
@@ -327,12 +327,12 @@ public final class BackupTimelines {
 
     /** A drill continues the timeline that it was restored from too, but has another token or other addresses. */
     private boolean succeeds(TimelineId later, TimelineId earlier) {
-        KnownSnapshot one = latestOf(later).latest();
-        KnownSnapshot other = latestOf(earlier).latest();
+        return supersedes(later, earlier)
+                && originOf(later).owner().matches(originOf(earlier).owner());
+    }
+
+    private boolean supersedes(TimelineId later, TimelineId earlier) {
         return !later.equals(earlier)
-                && one.supersedes(other)
-                && Objects.requireNonNull(one.origin())
-                        .owner()
-                        .matches(Objects.requireNonNull(other.origin()).owner());
+                && latestOf(later).latest().supersedes(latestOf(earlier).latest());
     }
 }
