@@ -19,7 +19,7 @@ public final class ProgressLog {
         this.clock = clock;
     }
 
-    /** @param total 0 if it is not known */
+    /** Logs a new phase at once, and otherwise now and then. The total is 0 if it is not known. */
     public void report(String phase, String unit, long done, long total) {
         if (!phase.equals(loggedPhase) || clock.monotonicNanos() - loggedNanos >= PAUSE_NANOS) {
             loggedPhase = phase;

@@ -34,10 +34,10 @@ public record BackupConfig(
         this(folder, interval, retention, Optional.empty(), Optional.empty(), Duration.ZERO);
     }
 
-    /** Returns whether a location is a URL, and not a path. */
+    /** Returns whether a location is meant as a URL, and not as a path. */
     @API(status = API.Status.INTERNAL)
     public static boolean isUrl(String location) {
-        return location.matches("(?is)\\s*(s3:|[a-z][a-z0-9+]+://).*");
+        return location.matches("(?is)[\\s\"'`\\p{Pi}]*(s3:|[a-z][a-z0-9+]+://).*");
     }
 
     /** Returns whether backups are written. */

@@ -80,7 +80,7 @@ public record KnownSnapshot(
 
     /** Returns whether both files are of one timeline, or neither has a record. */
     public boolean sharesTimelineWith(KnownSnapshot other) {
-        return origin == null || other.origin == null
+        return (origin == null || other.origin == null)
                 ? origin == null && other.origin == null
                 : timelineId().equals(other.timelineId());
     }
