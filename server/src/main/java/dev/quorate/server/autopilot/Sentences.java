@@ -298,6 +298,9 @@ final class Sentences {
             case NO_LATEST_SNAPSHOT -> KNOWN_DATA + ": " + bootstrap.detail();
             default -> KNOWN_DATA;
         };
+        if (!bootstrap.choices().isEmpty()) {
+            return "an operator, since " + reason; // the choices describe the files
+        }
         return "an operator, since " + reason + ": " + own.instance().name() + " " + describe(own)
                 + (survey.answers().isEmpty() ? "" : "; " + describe(survey));
     }

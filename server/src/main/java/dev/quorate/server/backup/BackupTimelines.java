@@ -268,7 +268,13 @@ public final class BackupTimelines {
             throw new SnapshotException(
                     location + " has several timelines, each with writes that the others may lack: choose one of "
                             + (last.isEmpty() ? ids : last)
-                                    .stream().map(TimelineId::toString).collect(Collectors.joining(", "))
+                                    .stream()
+                                            .sorted(Comparator.comparingLong((TimelineId id) -> latestOf(id)
+                                                            .latest()
+                                                            .millis())
+                                                    .reversed())
+                                            .map(this::describe)
+                                            .collect(Collectors.joining(", "))
                             + " with --timeline"
                             + logs.stream()
                                     .limit(3)
@@ -277,6 +283,11 @@ public final class BackupTimelines {
                     null);
         }
         return chosen;
+    }
+
+    private String describe(TimelineId id) {
+        return id + " (until " + Instant.ofEpochMilli(latestOf(id).latest().millis()) + " at "
+                + String.join(" ", originOf(id).owner().peerUrls()) + ")";
     }
 
     /** Returns the timeline that the seeds would restore, if that is the same for each cluster in question. */

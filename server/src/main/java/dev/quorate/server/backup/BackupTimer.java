@@ -22,6 +22,7 @@ final class BackupTimer {
     private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
     private static final long EXTRA_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
     private static final long CHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long REPORT_MILLIS = TimeUnit.MINUTES.toMillis(3);
 
     /** What the worker does. It returns to {@code IDLE} after each task, and {@code STOPPED} is final. */
     enum Work {
@@ -42,6 +43,8 @@ final class BackupTimer {
         long overdueMillis; // 0 after a failure
         String failure = ""; // of the last survey or backup
         String loss = ""; // what the location has lost since the last backup
+        String repaired = ""; // the last loss that a backup has made up for
+        long repairedMillis;
         List<Long> peers = List.of();
     }
 
@@ -123,6 +126,11 @@ final class BackupTimer {
         return leading == null ? "" : leading.loss;
     }
 
+    /** Returns a loss that was repaired just now. It is reported for long enough that an alert fires. */
+    synchronized String repairedLoss(long nowMillis) {
+        return leading != null && Math.abs(nowMillis - leading.repairedMillis) < REPORT_MILLIS ? leading.repaired : "";
+    }
+
     synchronized void foundRival(String backup) {
         rival = backup;
     }
@@ -170,7 +178,11 @@ final class BackupTimer {
 
     synchronized void written(long backupMillis) {
         lastMillis = backupMillis;
-        lost("");
+        if (leading != null && !leading.loss.isEmpty()) {
+            leading.repaired = leading.loss;
+            leading.repairedMillis = backupMillis;
+            leading.loss = "";
+        }
         moveTo(Work.SURVEYING);
     }
 

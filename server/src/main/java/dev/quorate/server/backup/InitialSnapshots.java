@@ -47,6 +47,7 @@ public final class InitialSnapshots {
     private final Map<Version, Optional<KnownSnapshot>> cache = new HashMap<>(); // empty for a file that is skipped
     private final Set<Entry> verified = new HashSet<>();
     private final Set<Entry> skipped = new HashSet<>();
+    private boolean wasEmpty;
 
     private record Version(Item file, Kind kind) {}
 
@@ -109,13 +110,20 @@ public final class InitialSnapshots {
                 found.add(readNamed(setting));
             }
             boolean isEmpty = found.isEmpty();
+            if (isEmpty && !wasEmpty) {
+                LOG.atInfo().addKeyValue("location", location.store.locate("")).log("initial-snapshot has no backup");
+            }
+            wasEmpty = isEmpty;
             if (own != null) {
                 addBackups(own, Kind.PROTECTED, found);
             }
-            // Without a state to restore, other clusters that write to the same location do not matter.
+            // Without a state to restore, other clusters that write to the same location do not matter. One with the
+            // seeds' token may be this cluster before a move.
+            BackupRanking ranking = ranking(found);
             return isEmpty
                     ? found.stream()
-                            .filter(file -> ranking(found).isNear(file) && !selection.hides(file))
+                            .filter(file ->
+                                    (ranking.isNear(file) || !ranking.hasOtherToken(file)) && !selection.hides(file))
                             .toList()
                     : found;
         } catch (IOException e) {

@@ -66,7 +66,10 @@ public final class BackupFetch {
 
     /** Opens a directory or the URL of a bucket. Throws {@link IllegalArgumentException} for an invalid argument. */
     public static BackupStore open(String location, @Nullable Path keyFile) throws IOException {
-        if (BackupConfig.isUrl(location)) {
+        if (location.contains("#timelines=")) {
+            throw new IllegalArgumentException(
+                    "only --initial-snapshot takes #timelines; remove it, and use --timeline");
+        } else if (BackupConfig.isUrl(location)) {
             ConfigRules.checkBucket("the location", location);
             return BackupBucket.open(location, keyFile, Adapters.INSTALLED);
         } else if (location.isEmpty() || !Files.isDirectory(Path.of(location))) {

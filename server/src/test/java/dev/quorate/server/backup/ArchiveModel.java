@@ -308,7 +308,7 @@ final class ArchiveModel {
         for (String name : names) {
             location.remove(name);
         }
-        for (int second = 0; second < 2 * ArchiveRules.ALARM_SECONDS + 30; second++) {
+        for (int second = 0; second < 3 * ArchiveRules.ALARM_SECONDS + 30; second++) {
             step(true);
         }
         events.add("objects lost");

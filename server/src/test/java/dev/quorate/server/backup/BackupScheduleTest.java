@@ -567,6 +567,13 @@ class BackupScheduleTest {
                 .isNotEmpty()
                 .allMatch(problem -> problem.cause().contains("has lost the backup " + lost));
         assertThat(files()).hasSize(1);
+        pass(Duration.ofMinutes(2));
+        assertThat(schedule().problems())
+                .as("for an alert")
+                .singleElement()
+                .asString()
+                .contains(lost);
+        pass(Duration.ofMinutes(1));
         assertThat(schedule().problems()).isEmpty();
     }
 

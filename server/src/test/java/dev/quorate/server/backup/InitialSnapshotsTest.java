@@ -237,6 +237,17 @@ class InitialSnapshotsTest {
     }
 
     @Test
+    void protectsTheBackupsOfAMovedClusterBesideAnEmptyLocation(@TempDir Path mistyped) throws IOException {
+        recorded(1, 10);
+        BackupFolder own = new BackupFolder(folder, new TextSnapshots());
+        for (String token : List.of("token", "other")) {
+            BackupOwner moved = BackupOwner.of(token, List.of("http://away:2380"));
+            assertThat(new InitialSnapshots(mistyped, own, Timelines.search(new TextSnapshots(), moved)).find())
+                    .hasSize(token.equals("token") ? 1 : 0);
+        }
+    }
+
+    @Test
     void protectsABackupThatIsNewerThanTheNamedFile() throws IOException {
         Path named = Files.move(backup(1, 5), folder.resolve("snapshot.db"));
         InitialSnapshots snapshots = new InitialSnapshots(

@@ -167,6 +167,7 @@ class BackupCommandsTest {
         "list DIR/none, 1, none is neither a directory nor",
         "list s3//user:SECRET@bucket/prefix, 1, the location is neither",
         "list \"s3://bucket/prefix\", 1, remove the quotes",
+        "list DIR/backups#timelines=a, 1, use --timeline",
         "list DIR/backups -w fields, 4, not supported",
         "verify DIR, 1, does not have a backup",
         "verify DIR/backups --temp-dir DIR/none, 1, none is not a directory",

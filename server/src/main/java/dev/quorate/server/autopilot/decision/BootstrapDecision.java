@@ -100,10 +100,11 @@ public record BootstrapDecision(
             return only(Outcome.READING);
         } else if (anyObjects(seeds, Obstacle.Kind.BLOCKED)) {
             return only(Outcome.KNOWN_DATA);
-        } else if (all.isEmpty()) {
+        } else if (all.isEmpty() && selection.chosen() == null) {
             return only(Outcome.EMPTY);
-        } else if (all.stream()
-                .noneMatch(place -> place.file.isOffered() || place.file.kind() == KnownSnapshot.Kind.LOG)) {
+        } else if (!all.isEmpty()
+                && all.stream()
+                        .noneMatch(place -> place.file.isOffered() || place.file.kind() == KnownSnapshot.Kind.LOG)) {
             return only(Outcome.KNOWN_DATA);
         } else if (seeds.values().stream().anyMatch(seed -> !seed.status().recovers())) {
             return only(Outcome.OLDER_RELEASE);

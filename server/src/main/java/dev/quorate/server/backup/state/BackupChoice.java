@@ -48,7 +48,7 @@ public record BackupChoice(int index, @Nullable KnownSnapshot snapshot, String o
     private static String obstacleTo(@Nullable KnownSnapshot best, BackupRanking ranking) {
         TimelineId chosen = ranking.selection().chosen();
         if (chosen != null && ranking.all().stream().noneMatch(file -> knows(file, chosen))) {
-            return "the location has no timeline " + chosen;
+            return "the location has no timeline " + chosen + ", so check both with \"quoratectl backup list\"";
         } else if (best == null) {
             return ranking.files().isEmpty() ? "" : "no backup has the peer addresses of the seeds";
         }
@@ -98,9 +98,29 @@ public record BackupChoice(int index, @Nullable KnownSnapshot snapshot, String o
         for (KnownSnapshot file : mayStartEmpty ? ranking.all() : List.<KnownSnapshot>of()) {
             none = none.without(file.timelineId());
         }
-        return Stream.concat(
+        String settings = Stream.concat(
                         restores, mayStartEmpty ? Stream.of("To start empty, use " + none.asFlag()) : Stream.empty())
                 .collect(Collectors.joining(". "));
+        return settings.isEmpty() ? "" : otherLocation(ranking, offered) + settings;
+    }
+
+    /**
+     * The latest state may be where the members write their backups, while the setting names a file or an old place.
+     */
+    private static String otherLocation(BackupRanking ranking, List<KnownSnapshot> offered) {
+        return ranking.all().stream()
+                .filter(file -> file.kind() == Kind.PROTECTED && file.origin() != null && ranking.isNear(file))
+                .filter(file -> offered.stream()
+                        .noneMatch(other -> other.supersedes(file)
+                                || (other.kind() != Kind.NAMED
+                                        && folderOf(other).equals(folderOf(file)))))
+                .max(Comparator.comparingLong(KnownSnapshot::millis))
+                .map(file -> "To restore " + describe(file) + ", set --initial-snapshot to the backup location. ")
+                .orElse("");
+    }
+
+    private static String folderOf(KnownSnapshot file) {
+        return file.path().substring(0, Math.max(0, file.path().lastIndexOf("backup-")));
     }
 
     private static boolean hasOwnerOf(KnownSnapshot one, KnownSnapshot other) {

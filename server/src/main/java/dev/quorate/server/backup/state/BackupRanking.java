@@ -39,7 +39,7 @@ public record BackupRanking(List<KnownSnapshot> all, BackupOwner seeds, Timeline
         return file.isOf(selection.chosen());
     }
 
-    boolean hasOtherToken(KnownSnapshot file) {
+    public boolean hasOtherToken(KnownSnapshot file) {
         BackupOrigin origin = file.origin();
         return origin != null
                 && !origin.owner().equals(BackupOwner.UNKNOWN)

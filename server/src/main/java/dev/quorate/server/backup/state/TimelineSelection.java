@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 public record TimelineSelection(String location, @Nullable TimelineId chosen, Set<TimelineId> excluded) {
     public static final TimelineSelection NONE = new TimelineSelection("", null, Set.of());
 
-    private static final Pattern SUFFIX = Pattern.compile("(?is)(.*)#timelines?=([^#]*)");
+    /** Also takes an escaped "#". As a part of the location, the suffix would make that look empty. */
+    private static final Pattern SUFFIX = Pattern.compile("(?is)(.*?)\\\\?(?:#|%23)\\s*timelines?\\s*(?:=|%3D)(.*)");
 
     /** Throws {@link InvalidSettingException} if the timelines are malformed. */
     public static TimelineSelection parse(String setting) {
@@ -40,7 +41,7 @@ public record TimelineSelection(String location, @Nullable TimelineId chosen, Se
                     || id.equals(selection.chosen)
                     || (!excludes && (selection.chosen != null || selection.excluded.contains(id)))) {
                 throw new InvalidSettingException(
-                        "--initial-snapshot must have the form LOCATION#timelines=ID,-ID,-ID:"
+                        "--initial-snapshot must have the form LOCATION#timelines=ID,-ID,-ID, without quotes:"
                                 + " at most one timeline to restore, and others to pass over, as \"quoratectl backup list\" prints them");
             }
             selection = excludes ? selection.without(id) : selection.choosing(id);
@@ -69,6 +70,7 @@ public record TimelineSelection(String location, @Nullable TimelineId chosen, Se
                         Stream.ofNullable(chosen).map(TimelineId::toString),
                         excluded.stream().map(id -> "-" + id))
                 .collect(Collectors.joining(","));
-        return "--initial-snapshot='" + location.replace("'", "'\\''") + "#timelines=" + ids + "'";
+        return "--initial-snapshot='" + location.replace("'", "'\\''") + (ids.isEmpty() ? "" : "#timelines=" + ids)
+                + "'";
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.server.autopilot.decision.BootstrapDecision;
 import dev.quorate.server.backup.state.KnownSnapshot.Kind;
 import dev.quorate.server.timeline.Ancestry;
 import dev.quorate.server.timeline.Position;
@@ -12,6 +13,7 @@ import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -102,6 +104,31 @@ class BackupChoiceTest {
         assertThat(choose("", neighbour).choices())
                 .endsWith("To start empty, use --initial-snapshot='/backups#timelines=-c'");
         assertThat(choose("#timelines=-c", neighbour)).isEqualTo(new BackupChoice(-1, null, "", ""));
+    }
+
+    @Test
+    void neverStartsEmptyIfATimelineIsChosen() {
+        BootstrapDecision decision =
+                BootstrapDecision.of(new TreeMap<>(), HOME, TimelineSelection.parse("/mistyped#timelines=a"));
+        assertThat(decision.needsOperator()).isTrue();
+        assertThat(decision.detail()).contains("has no timeline a");
+        assertThat(decision.choices()).isEqualTo("To start empty, use --initial-snapshot='/mistyped'");
+    }
+
+    @Test
+    void offersTheBackupLocationBesideAFileThatWasLeftInPlace() {
+        KnownSnapshot later = state(0xb, FIRST.restoredAncestry(), HOME, 20);
+        assertThat(choose("", FIRST.at("before.db", Kind.NAMED), later.at("/own/backup-b", Kind.PROTECTED))
+                        .choices())
+                .startsWith("To restore timeline b ")
+                .contains("set --initial-snapshot to the backup location", "#timelines=-b'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"%23timelines=a", "%23timelines%3Da", "\\#timelines=a", "# timelines = a"})
+    void neverTakesTheTimelinesForAPartOfTheLocation(String suffix) {
+        assertThat(TimelineSelection.parse("s3://b/p" + suffix))
+                .isEqualTo(new TimelineSelection("s3://b/p", new TimelineId(10), Set.of()));
     }
 
     @Test
