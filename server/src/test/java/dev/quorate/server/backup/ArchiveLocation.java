@@ -297,6 +297,7 @@ final class ArchiveLocation {
         } else if (name.endsWith(".record")) {
             KnownSnapshot known = KnownSnapshot.decode(Checksums.strip(bytes));
             long millis = Objects.requireNonNull(known.origin()).millis();
+            world.rules.numbered(Objects.requireNonNull(known.origin()).timeline(), log);
             object = new Stored(
                     name, log, known.timelineId().value(), 0, known.position().index(), millis);
         }

@@ -54,6 +54,7 @@ final class ArchiveRestores {
 
     private final ArchiveModel world;
     private TimelineSelection leftOver = TimelineSelection.NONE;
+    private int moves; // how often moving objects away has been the remedy
     private final RestoreContext patient = new RestoreContext((cause, failures) -> {}, Runnable::run);
 
     /** @param history of a cluster that is restored from it */
@@ -181,6 +182,7 @@ final class ArchiveRestores {
                         location.write(object.getKey().name(), object.getValue());
                         location.stored.put(object.getKey().name(), object.getKey());
                     }
+                    moves++;
                     world.events.add("moved away");
                     return true;
                 }
@@ -274,11 +276,14 @@ final class ArchiveRestores {
             throws IOException {
         TimelineSelection next = TimelineSelection.parse("location" + setting);
         world.require(!next.equals(before) && depth < 12, REMEDY, setting);
+        int movedBefore = moves;
         Restored restored = bootstrap(owner, next, depth + 1);
         world.require(
                 restored != null
                         ? new TimelineId(restored.id).equals(next.chosen())
-                        : world.locations.stream().anyMatch(location -> location.wasDamaged) || world.rules.hasCopies(),
+                        : moves > movedBefore // with a folder on each machine, a gap needs no damage
+                                || world.locations.stream().anyMatch(location -> location.wasDamaged)
+                                || world.rules.hasCopies(),
                 REMEDY,
                 setting);
         leftOver = world.oneIn(3) ? next : TimelineSelection.NONE;
@@ -394,7 +399,12 @@ final class ArchiveRestores {
                             && other.first() <= segment.last()
                             && other.last() >= segment.first());
             for (LogMark mark : overlaps ? List.<LogMark>of() : marksOf(location, segment)) {
-                world.require(mark.millis() >= millis || mark.index() <= restored.index, OLDER, mark);
+                // Of two segments with an entry, a restore reads one, which may give it the later time.
+                boolean twice = log.stream()
+                                .filter(any -> any.first() <= mark.index() && mark.index() <= any.last())
+                                .count()
+                        > 1;
+                world.require(mark.millis() >= millis || mark.index() <= restored.index || twice, OLDER, mark);
             }
         }
     }

@@ -4,6 +4,7 @@ package dev.quorate.server.backup;
 import dev.quorate.server.backup.ArchiveLocation.Stored;
 import dev.quorate.server.backup.ArchiveMember.Cluster;
 import dev.quorate.server.backup.store.BackupName;
+import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,6 +38,8 @@ final class ArchiveRules {
     private final Map<ArchiveLog, Long> firstMillis = new HashMap<>(); // of the first backup of each log
     private final Set<Place> pruned = new HashSet<>(); // of which the retention has deleted a backup
     private final Set<Place> recorded = new HashSet<>();
+    private final Map<List<Long>, ArchiveLog> numbers = new HashMap<>();
+    private final Set<Long> raced = new HashSet<>(); // timelines in which two logs gave a backup the same number
     private int silentSeconds; // for which an alarm has been due
     private int secondsSinceLoss = ALARM_SECONDS;
 
@@ -146,6 +149,13 @@ final class ArchiveRules {
         }
     }
 
+    /** Notes the number of a backup. Two copies that each survey before the other's record appears take the same. */
+    void numbered(Timeline timeline, ArchiveLog log) {
+        if (numbers.computeIfAbsent(List.of(timeline.id().value(), timeline.serial()), any -> log) != log) {
+            raced.add(timeline.id().value());
+        }
+    }
+
     void objectLost() {
         secondsSinceLoss = 0;
     }
@@ -197,7 +207,9 @@ final class ArchiveRules {
         }
         Stored described = location.stored.getOrDefault(BackupName.recordOf(object.name()), object);
         if (isShared(described.history())
-                && (object.isSegment() || Timelines.idOf(member.history.get()) != described.history())) {
+                && (object.isSegment()
+                        || raced.contains(described.history())
+                        || Timelines.idOf(member.history.get()) != described.history())) {
             return; // names and records do not tell the copy from the log that this one descends from
         }
         world.require(own.has(described.log(), described.last()), OWNER, object.name());
