@@ -35,6 +35,8 @@ backups:
     region: ""
     # "path" or "virtual", which puts the bucket into the host name. Empty for "path" with an endpoint, and "virtual" on AWS.
     addressingStyle: ""
+    # What follows "#timelines=" in the setting that empty pods print when they wait for a choice, such as "9f3a,-77c1".
+    timelines: ""
     # Server-side encryption, if the bucket's policy demands its header: AES256, aws:kms or aws:kms:dsse. Empty for the bucket's default.
     sse: ""
     # The ID, alias or ARN of a KMS key. It implies aws:kms.

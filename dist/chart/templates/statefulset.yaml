@@ -144,7 +144,8 @@ spec:
             - --backup-interval={{ .Values.backups.interval }}
             - --backup-retention={{ int .Values.backups.retention }}
             {{- end }}
-            {{- with default $bucketUrl .Values.snapshot }}
+            {{- $timelines := and $bucketUrl .Values.backups.bucket.timelines }}
+            {{- with default (empty $timelines | ternary $bucketUrl (print $bucketUrl "#timelines=" $timelines)) .Values.snapshot }}
             - {{ printf "--initial-snapshot=%s" (eq . "upload" | ternary (printf "/var/lib/quorate/upload-%d.db" $generation) .) | quote }}
             {{- end }}
             {{- range $flag, $value := .Values.settings }}

@@ -185,8 +185,10 @@ public final class BackupTimelines {
         Ancestry earlier = originOf(id).timeline().ancestry();
         for (Span span : ended ? spans : List.<Span>of()) {
             Ancestry later = originOf(span.timeline).timeline().ancestry();
-            // At any address, since the cluster may have moved.
-            boolean continues = later.descendsFrom(id) || supersedes(span.timeline, id);
+            // At any address, since the cluster may have moved. With another token, it may be an outlived drill.
+            boolean sameToken = originOf(span.timeline).owner().tokenHash()
+                    == originOf(id).owner().tokenHash();
+            boolean continues = (sameToken && later.descendsFrom(id)) || supersedes(span.timeline, id);
             // Only its own records tell when a timeline began.
             boolean unknown = later.forks().keySet().stream()
                     .filter(ancestor -> !earlier.descendsFrom(ancestor))

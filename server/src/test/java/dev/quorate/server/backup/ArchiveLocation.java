@@ -297,9 +297,9 @@ final class ArchiveLocation {
         } else if (name.endsWith(".record")) {
             KnownSnapshot known = KnownSnapshot.decode(Checksums.strip(bytes));
             long millis = Objects.requireNonNull(known.origin()).millis();
-            world.rules.numbered(Objects.requireNonNull(known.origin()).timeline(), log);
             object = new Stored(
                     name, log, known.timelineId().value(), 0, known.position().index(), millis);
+            world.rules.numbered(Objects.requireNonNull(known.origin()).timeline(), object);
         }
         stored.put(name, object);
         damaged.remove(name);

@@ -281,7 +281,9 @@ final class ArchiveRestores {
         world.require(
                 restored != null
                         ? new TimelineId(restored.id).equals(next.chosen())
-                        : moves > movedBefore // with a folder on each machine, a gap needs no damage
+                        : (moves > movedBefore
+                                        && world.locations.size()
+                                                > 1) // with a folder on each machine, a gap needs no damage
                                 || world.locations.stream().anyMatch(location -> location.wasDamaged)
                                 || world.rules.hasCopies(),
                 REMEDY,
@@ -401,9 +403,9 @@ final class ArchiveRestores {
             for (LogMark mark : overlaps ? List.<LogMark>of() : marksOf(location, segment)) {
                 // Of two segments with an entry, a restore reads one, which may give it the later time.
                 boolean twice = log.stream()
-                                .filter(any -> any.first() <= mark.index() && mark.index() <= any.last())
-                                .count()
-                        > 1;
+                        .filter(any -> any.first() <= mark.index() && mark.index() <= any.last())
+                        .anyMatch(any -> marksOf(location, any).stream()
+                                .noneMatch(own -> own.index() >= mark.index() && own.millis() < millis));
                 world.require(mark.millis() >= millis || mark.index() <= restored.index || twice, OLDER, mark);
             }
         }

@@ -38,8 +38,8 @@ final class ArchiveRules {
     private final Map<ArchiveLog, Long> firstMillis = new HashMap<>(); // of the first backup of each log
     private final Set<Place> pruned = new HashSet<>(); // of which the retention has deleted a backup
     private final Set<Place> recorded = new HashSet<>();
-    private final Map<List<Long>, ArchiveLog> numbers = new HashMap<>();
-    private final Set<Long> raced = new HashSet<>(); // timelines in which two logs gave a backup the same number
+    private final Map<List<Long>, Stored> numbers = new HashMap<>();
+    private final Set<Stored> raced = new HashSet<>(); // records of two logs with the same number
     private int silentSeconds; // for which an alarm has been due
     private int secondsSinceLoss = ALARM_SECONDS;
 
@@ -150,9 +150,10 @@ final class ArchiveRules {
     }
 
     /** Notes the number of a backup. Two copies that each survey before the other's record appears take the same. */
-    void numbered(Timeline timeline, ArchiveLog log) {
-        if (numbers.computeIfAbsent(List.of(timeline.id().value(), timeline.serial()), any -> log) != log) {
-            raced.add(timeline.id().value());
+    void numbered(Timeline timeline, Stored record) {
+        Stored first = numbers.computeIfAbsent(List.of(timeline.id().value(), timeline.serial()), any -> record);
+        if (first.log() != record.log()) {
+            raced.addAll(List.of(first, record));
         }
     }
 
@@ -208,7 +209,7 @@ final class ArchiveRules {
         Stored described = location.stored.getOrDefault(BackupName.recordOf(object.name()), object);
         if (isShared(described.history())
                 && (object.isSegment()
-                        || raced.contains(described.history())
+                        || raced.contains(described)
                         || Timelines.idOf(member.history.get()) != described.history())) {
             return; // names and records do not tell the copy from the log that this one descends from
         }

@@ -8,6 +8,7 @@ import dev.quorate.server.autopilot.state.Repair.Step;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.state.BackupChoice;
+import dev.quorate.server.backup.state.BackupOrigin;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.backup.state.TimelineSelection;
@@ -102,9 +103,7 @@ public record BootstrapDecision(
             return only(Outcome.KNOWN_DATA);
         } else if (all.isEmpty() && selection.chosen() == null) {
             return only(Outcome.EMPTY);
-        } else if (!all.isEmpty()
-                && all.stream()
-                        .noneMatch(place -> place.file.isOffered() || place.file.kind() == KnownSnapshot.Kind.LOG)) {
+        } else if (!all.isEmpty() && all.stream().noneMatch(place -> isChoosable(place.file, owner, selection))) {
             return only(Outcome.KNOWN_DATA);
         } else if (seeds.values().stream().anyMatch(seed -> !seed.status().recovers())) {
             return only(Outcome.OLDER_RELEASE);
@@ -116,6 +115,16 @@ public record BootstrapDecision(
         return choice.snapshot() == null
                 ? only(Outcome.EMPTY)
                 : new BootstrapDecision(Outcome.RESTORE, all.get(choice.index()).seed, choice.snapshot(), "", "");
+    }
+
+    /** Returns whether {@code initial-snapshot} can restore a file, or pass over it as that of another cluster. */
+    private static boolean isChoosable(KnownSnapshot file, BackupOwner seeds, TimelineSelection selection) {
+        BackupOrigin origin = file.origin();
+        boolean elsewhere =
+                origin != null && !seeds.sharesAddress(origin.owner().peerUrls());
+        return file.isOffered()
+                || file.kind() == KnownSnapshot.Kind.LOG
+                || (elsewhere && !selection.location().isEmpty());
     }
 
     /**

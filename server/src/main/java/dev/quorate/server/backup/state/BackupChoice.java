@@ -109,7 +109,8 @@ public record BackupChoice(int index, @Nullable KnownSnapshot snapshot, String o
      */
     private static String otherLocation(BackupRanking ranking, List<KnownSnapshot> offered) {
         return ranking.all().stream()
-                .filter(file -> file.kind() == Kind.PROTECTED && file.origin() != null && ranking.isNear(file))
+                .filter(file -> file.kind() == Kind.PROTECTED && file.origin() != null)
+                .filter(file -> ranking.isNear(file) || !ranking.hasOtherToken(file))
                 .filter(file -> offered.stream()
                         .noneMatch(other -> other.supersedes(file)
                                 || (other.kind() != Kind.NAMED

@@ -116,6 +116,14 @@ class BackupChoiceTest {
     }
 
     @Test
+    void offersTheBackupLocationOfAMovedClusterBesideAnEmptyOne() {
+        KnownSnapshot moved = state(0xb, Ancestry.NONE, at("away", "token"), 20).at("/own/backup-b", Kind.PROTECTED);
+        assertThat(choose("", moved).choices())
+                .startsWith("To restore timeline b ")
+                .endsWith("To start empty, use --initial-snapshot='/backups#timelines=-b'");
+    }
+
+    @Test
     void offersTheBackupLocationBesideAFileThatWasLeftInPlace() {
         KnownSnapshot later = state(0xb, FIRST.restoredAncestry(), HOME, 20);
         assertThat(choose("", FIRST.at("before.db", Kind.NAMED), later.at("/own/backup-b", Kind.PROTECTED))
