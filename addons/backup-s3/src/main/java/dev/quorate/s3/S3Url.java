@@ -48,7 +48,9 @@ record S3Url(
                 url.matches("(?is)\\p{javaWhitespace}*s3://.*"),
                 "the URL of a bucket must have the form s3://BUCKET/PREFIX"
                         + (url.matches("(?is)\\s*http.*") ? HTTP_HINT : ""));
-        require(!url.contains("#"), "the URL of a bucket must not contain \"#\"; in a parameter, write it as %23");
+        require(
+                !url.matches("(?s).*#[^/?&]*=.*"),
+                "the URL of a bucket takes no \"#NAME=\", except for #timelines= in --initial-snapshot");
         String[] parts = url.strip().substring("s3://".length()).split("\\?", 2);
         List<String> path = List.of(parts[0].split("/+", -1));
         require(!url.contains("@") || !path.get(0).matches(".*[:@].*"), "the URL" + CREDENTIALS);

@@ -49,6 +49,13 @@ class S3UrlTest {
                         new S3Url.ServerEncryption(null, null)));
     }
 
+    @Test
+    void takesAHashAsAPartOfThePrefix() {
+        assertThat(S3Url.parse("s3://bucket/cluster#1?endpoint=http://127.0.0.1:9000")
+                        .prefix())
+                .isEqualTo("cluster#1/");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "https://id:HIDDEN@bucket/a, must have the form s3://",
@@ -67,8 +74,8 @@ class S3UrlTest {
         "s3://bucket/a&region=HIDDEN, must follow a \"?\"",
         "s3://bucket/a/../b, the prefix contains",
         "s3://, bucket name",
-        "s3://bucket/a#HIDDEN, must not contain \"#\"",
-        "s3://bucket?region=a#HIDDEN, must not contain \"#\"",
+        "s3://bucket/a#timelins=HIDDEN, except for #timelines=",
+        "s3://bucket?region=a#HIDDEN, such as eu-west-1",
         "\"s3://bucket/a\", remove the quotes",
         "s3://bucket/a\", a space or a quote",
         "s3://bucket/a ?region=a, a space or a quote",
