@@ -8,8 +8,10 @@ import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.server.backup.BackupTimelines;
 import dev.quorate.server.config.BackupConfig;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.server.offline.BackupFetch;
 import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -90,7 +92,7 @@ class SharedBackupFolderTest {
                 "backup-retention", "1",
                 "heartbeat-interval", "20",
                 "election-timeout", "200"));
-        Stream.of(settings).map(setting -> setting.split("=")).forEach(parts -> all.put(parts[0], parts[1]));
+        Stream.of(settings).map(setting -> setting.split("=", 2)).forEach(parts -> all.put(parts[0], parts[1]));
         List<Path> before = records();
         try (EmbeddedMember member =
                 EmbeddedMember.on(folder.resolve(data)).settings(all).start()) {
@@ -126,7 +128,10 @@ class SharedBackupFolderTest {
                 "initial-advertise-peer-urls=http://localhost:2390");
         assertThat(records()).containsExactlyInAnyOrder(production, drill);
 
-        Path restored = backUp("restored", "autopilot=true", "initial-snapshot=" + folder);
+        // Production has written nothing since, so the drill could be a move, and has to be passed over.
+        var spans = new BackupTimelines(BackupFetch.open(folder.toString(), null)).spans();
+        String setting = folder + "#timelines=-" + spans.get(1).timeline();
+        Path restored = backUp("restored", "autopilot=true", "initial-snapshot=" + setting);
         assertThat(records()).containsExactlyInAnyOrder(restored, drill);
     }
 
