@@ -16,7 +16,12 @@ public final class Logs {
     private Logs() {}
 
     public static Logger of(Class<?> owner) {
-        return new ValueLogger(LoggerFactory.getLogger(owner), () -> valuesInMessages);
+        return of(owner.getName());
+    }
+
+    /** Returns the logger of a name that log configurations select, although no class has it. */
+    public static Logger of(String name) {
+        return new ValueLogger(LoggerFactory.getLogger(name), () -> valuesInMessages);
     }
 
     /** Sets whether messages repeat the pairs. A process whose layout prints the pairs turns this off. */
