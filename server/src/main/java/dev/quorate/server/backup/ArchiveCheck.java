@@ -100,7 +100,7 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
      * the agreement of the members can then decide.
      */
     boolean isInDoubt(Timeline timeline, List<Entry> backups) throws IOException {
-        return BackupCatalog.lastSerial(backups, timeline) > timeline.serial()
+        return catalog.lastSerial(backups, timeline) > timeline.serial()
                 || Stream.concat(BackupCatalog.records(backups).stream(), catalog.timelineRecords().stream())
                         .flatMap(record -> Stream.ofNullable(record.origin()))
                         .anyMatch(origin -> origin.timeline().ancestry().descendsFrom(timeline.id())

@@ -274,9 +274,9 @@ public final class BackupCatalog {
         return all;
     }
 
-    /** Returns the highest serial that a record of a member's timeline has. */
-    static long lastSerial(List<Entry> backups, TimelineState held) {
-        return origins(backups, held)
+    /** Returns the highest serial that a record of a member's timeline has, even if its backup is missing. */
+    long lastSerial(List<Entry> backups, TimelineState held) throws IOException {
+        return Stream.concat(origins(backups, held), origins(missing(), held))
                 .mapToLong(origin -> origin.timeline().serial())
                 .max()
                 .orElse(0);

@@ -145,10 +145,10 @@ final class BackupPruner {
     /** Frees space between two backups. A failure becomes a problem only if it fails a backup. */
     void tryPrune(BackupRetention retention, List<Entry> listing) {
         Timeline own = retention.held() instanceof Timeline timeline ? timeline : null;
-        if (own != null && BackupCatalog.lastSerial(listing, own) > own.serial()) {
-            return; // this log may be a copy, which only a leader can decide
-        }
         try {
+            if (own != null && catalog.lastSerial(listing, own) > own.serial()) {
+                return; // this log may be a copy, which only a leader can decide
+            }
             if (prune(retention, listing, "").expired().isEmpty() && own != null) {
                 dropOldestLog(own.id(), listing);
             }
