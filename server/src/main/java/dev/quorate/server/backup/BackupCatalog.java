@@ -402,7 +402,7 @@ public final class BackupCatalog {
 
     /** A record may be stored although its upload has failed, and another leader may then rely on that backup. */
     void deleteUnlessRecorded(String name) throws IOException {
-        if (entry(new Item(name, 0, 0), null).known == null) {
+        if (entry(new Item(name, 0, 0), null).lacksRecord()) {
             delete(name);
         }
     }

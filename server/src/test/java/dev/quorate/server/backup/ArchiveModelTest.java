@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ArchiveModelTest {
     /** Seeds that have found faults. */
-    private static final long[] REGRESSIONS = {2, 5, 8, 12, 16, 28, 41, 43, 148, 204, 229, 281};
+    private static final long[] REGRESSIONS = {2, 5, 8, 12, 16, 28, 41, 43, 148, 204, 229, 281, 1278};
 
     @TempDir
     Path work;

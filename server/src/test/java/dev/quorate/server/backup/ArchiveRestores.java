@@ -281,9 +281,7 @@ final class ArchiveRestores {
         world.require(
                 restored != null
                         ? new TimelineId(restored.id).equals(next.chosen())
-                        : (moves > movedBefore
-                                        && world.locations.size()
-                                                > 1) // with a folder on each machine, a gap needs no damage
+                        : moves > movedBefore // a dropped WAL, or a folder on each machine, leaves gaps too
                                 || world.locations.stream().anyMatch(location -> location.wasDamaged)
                                 || world.rules.hasCopies(),
                 REMEDY,
