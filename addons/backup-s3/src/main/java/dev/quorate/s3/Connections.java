@@ -38,7 +38,7 @@ final class Connections extends SSLSocketFactory implements UrlConnectionFactory
     Connections(String caFile, Duration timeout) {
         tls = caFile.isEmpty() ? trustingDefaults() : trusting(Path.of(caFile));
         timeoutMillis = (int) timeout.toMillis();
-        // A restore reads 16 objects at once, and the JDK keeps 5 idle connections. It reads this property only once.
+        // A restore reads 8 objects ahead, and the JDK keeps 5 idle connections. It reads this property only once.
         System.getProperties().putIfAbsent("http.maxConnections", "16");
     }
 

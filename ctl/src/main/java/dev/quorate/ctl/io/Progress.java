@@ -55,6 +55,11 @@ public final class Progress {
         }
     }
 
+    /** Returns whether the work has taken long enough to be shown. */
+    public boolean isShown() {
+        return shown;
+    }
+
     /** Ends the bar. */
     public void end() {
         if (shown && terminal) {

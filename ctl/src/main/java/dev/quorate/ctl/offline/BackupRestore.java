@@ -44,6 +44,7 @@ final class BackupRestore {
     private final @Nullable OffsetDateTime time;
     private volatile boolean interrupted;
     private BackupFetch.@Nullable Step step;
+    private boolean slow; // whether a step has shown its progress
     private Progress progress;
     private int failuresMax = 3; // until the location has been listed, since its URL may be wrong
 
@@ -251,6 +252,10 @@ final class BackupRestore {
             throw new ExitException(ExitException.INTERRUPTED, "interrupted");
         } else if (current != step) {
             progress.end();
+            slow |= progress.isShown();
+            if (slow && current == BackupFetch.Step.INDEX) { // it reports no progress of its own
+                console.err().println("building the key index").flush();
+            }
             progress = new Progress(console, current.name().toLowerCase(Locale.ROOT));
             step = current;
         }
