@@ -34,8 +34,7 @@ from benchmark_sides import BUILT, TOP
 from pair import Failure, Figures
 
 
-def describe(options: argparse.Namespace) -> Figures:
-    """Returns what must be equal in results that share a table."""
+def machine() -> Figures:
     model = re.search(r"model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
     gibibytes = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
     java = Path(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
@@ -44,9 +43,13 @@ def describe(options: argparse.Namespace) -> Figures:
         "hardware": f"{len(os.sched_getaffinity(0))} cores of {model[1] if model else os.uname().machine}, "
         f"{gibibytes:.0f} GiB of memory, Linux {os.uname().release.split('-')[0]}",
         "java": " ".join([version[1] if version else "?", *os.environ.get("QUORATE_JAVA_OPTS", "").split()]),
-        "alone": options.alone,
-        "recorded": bool(options.record),
-    } | {name: getattr(options, name) for name in DEFAULTS}
+    }
+
+
+def describe(options: argparse.Namespace) -> Figures:
+    """Returns what must be equal in results that share a table."""
+    modes = {"alone": options.alone, "recorded": bool(options.record)}
+    return machine() | modes | {name: getattr(options, name) for name in DEFAULTS}
 
 
 def parse_arguments() -> argparse.Namespace:

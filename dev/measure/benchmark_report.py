@@ -16,8 +16,6 @@ from benchmark_rows import PARTS
 from benchmark_sides import UNKNOWN
 from pair import Figures
 
-BEGIN = "<!-- begin of the part that dev/measure/benchmark writes -->\n"
-END = "<!-- end of the part that dev/measure/benchmark writes -->\n"
 FIGURES = {f"{row}.{figure.key}": figure for row, (_, figures) in ROWS.items() for figure in figures}
 SECTIONS = {
     "Three members": PARTS["three"],
@@ -262,12 +260,13 @@ def merge(files: list[Path]) -> list[Figures]:
     return list(merged.values())
 
 
-def with_part(page: Path, part: list[str]) -> str:
+def with_part(page: Path, part: list[str], writer: str = "dev/measure/benchmark") -> str:
     """Returns the text of a page with a new generated part."""
-    kept = re.split(f"(?s){re.escape(BEGIN)}.*?{re.escape(END)}", page.read_text(encoding="utf-8"))
+    begin, end = (f"<!-- {edge} of the part that {writer} writes -->\n" for edge in ("begin", "end"))
+    kept = re.split(f"(?s){re.escape(begin)}.*?{re.escape(end)}", page.read_text(encoding="utf-8"))
     if len(kept) != 2:
-        raise ValueError(f"{page} must have one part from {BEGIN.strip()} to {END.strip()}")
-    return kept[0] + "\n".join([BEGIN, *part, END]) + kept[1]
+        raise ValueError(f"{page} must have one part from {begin.strip()} to {end.strip()}")
+    return kept[0] + "\n".join([begin, *part, end]) + kept[1]
 
 
 def report(files: list[Path], top: Path | None) -> None:

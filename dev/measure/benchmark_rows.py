@@ -240,7 +240,7 @@ class Benchmark:
 
         def work(row: str, server: Server) -> Figures:
             if row.startswith(THREE):
-                await_quiet(servers)
+                await_quiet([pid for each in servers for pid in each.pids])
             return self.step(row, server)
 
         with self.servers_of(rows[0]) as servers:
@@ -366,14 +366,14 @@ class Benchmark:
         return figures
 
 
-def await_quiet(servers: list[Server]) -> None:
+def await_quiet(pids: list[int]) -> None:
     """Waits for the background work of earlier turns, such as compilations and merges of files."""
     deadline = time.monotonic() + QUIET_LIMIT
     while time.monotonic() < deadline:
         before = pair.usage()
         pair.pause(0.25)
         after = pair.usage()
-        used = sum(after[pid] - before[pid] for server in servers for pid in server.pids)
+        used = sum(after[pid] - before[pid] for pid in pids)
         if used < QUIET * (after["at"] - before["at"]):
             return
     print(f"the clusters are still busy after {QUIET_LIMIT} s", file=sys.stderr)

@@ -1,0 +1,193 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.bench.application;
+
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Three instances of an application in one JVM, each with its own member. Equal numbers of calls go through each
+ * member, so it does not matter which one leads.
+ *
+ * <p>The arguments are {@code SYSTEM PORT PORT PORT} for servers, {@code SYSTEM FOLDER PORT} for embedded members, and
+ * {@code zookeeper-server FOLDER PORT MEMBER} to be a server. The program prints a line when it is ready. It answers
+ * each line {@code LOAD COUNT} of its input with a line of JSON.
+ */
+public final class ApplicationLoad {
+    private static final int KEYS = 1024;
+    private static final int VALUE_BYTES = 256;
+    private static final int WRITERS = 64;
+    private static final int CONTENDERS = 12;
+    private static final ExecutorService THREADS = Executors.newCachedThreadPool();
+
+    private record Arrival(long sequence, long nanos) {}
+
+    private interface Work<T> {
+        T run(int number) throws Exception;
+    }
+
+    private final List<Instance> instances;
+    private final List<Callable<AutoCloseable>> ownLocks;
+    private final List<Callable<AutoCloseable>> sharedLocks;
+    private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
+    private final AtomicBoolean locked = new AtomicBoolean();
+    private long sequence;
+
+    private ApplicationLoad(List<Instance> instances) throws Exception {
+        this.instances = instances;
+        ownLocks = inParallel(3, number -> instance(number).lock("/own" + number));
+        sharedLocks = inParallel(CONTENDERS, number -> instance(number).lock("/shared"));
+        for (int number = 0; number < 3; number++) {
+            instance(number).create("/signal" + number, new byte[VALUE_BYTES]);
+        }
+        repeat(WRITERS, KEYS, (thread, key) -> instance(thread).create("/key" + key, new byte[VALUE_BYTES]));
+        for (int number = 0; number < 3; number++) {
+            instance(number + 1)
+                    .subscribe(
+                            "/signal" + number,
+                            value -> arrivals.add(
+                                    new Arrival(ByteBuffer.wrap(value).getLong(), System.nanoTime())));
+        }
+    }
+
+    /** Runs until its input ends. */
+    public static void main(String[] arguments) throws Exception {
+        if (arguments[0].equals("zookeeper-server")) {
+            CuratorInstance.serve(
+                    Path.of(arguments[1]), Integer.parseInt(arguments[3]), Integer.parseInt(arguments[2]));
+            Thread.currentThread().join();
+        }
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+            thread.getThreadGroup().uncaughtException(thread, failure);
+            Runtime.getRuntime().halt(1);
+        });
+        ApplicationLoad load = new ApplicationLoad(inParallel(3, number -> open(arguments, number)));
+        System.out.println("{}");
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            String[] words = line.split(" ", 2);
+            System.out.println(load.run(words[0], Integer.parseInt(words[1])));
+        }
+        Runtime.getRuntime().halt(0);
+    }
+
+    private static Instance open(String[] arguments, int number) throws Exception {
+        boolean embedded = arguments.length == 3;
+        int port = Integer.parseInt(arguments[embedded ? 2 : number + 1]);
+        Path folder = Path.of(arguments[1], "m" + number);
+        return switch (arguments[0]) {
+            case "quorate" ->
+                embedded ? QuorateInstance.embed(folder, number + 1, port) : QuorateInstance.connect(port);
+            case "etcd" -> JetcdInstance.connect(port);
+            case "zookeeper" -> {
+                if (embedded) {
+                    CuratorInstance.serve(folder, number + 1, port);
+                }
+                yield new CuratorInstance(embedded ? port + number : port);
+            }
+            default -> throw new IllegalArgumentException("unknown system " + arguments[0]);
+        };
+    }
+
+    private Instance instance(int number) {
+        return instances.get(number % 3);
+    }
+
+    private String run(String load, int count) throws Exception {
+        long start = System.nanoTime();
+        long[] nanos = switch (load) {
+            case "lock" ->
+                repeat(
+                        1,
+                        count,
+                        (thread, number) -> ownLocks.get(number % 3).call().close());
+            case "handover" -> repeat(CONTENDERS, count, (thread, number) -> holdAlone(sharedLocks.get(thread)));
+            case "put" -> repeat(WRITERS, count, (thread, number) -> putAnywhere(instance(thread)));
+            case "callback" -> callbacks(count);
+            default -> throw new IllegalArgumentException("unknown load " + load);
+        };
+        double rate = count * 1e9 / (System.nanoTime() - start);
+        Arrays.sort(nanos);
+        return "{\"throughput\": %s, \"p50\": %s, \"p99\": %s}"
+                .formatted(rate, nanos[count / 2] / 1e6, nanos[count * 99 / 100] / 1e6);
+    }
+
+    private void holdAlone(Callable<AutoCloseable> lock) throws Exception {
+        AutoCloseable hold = lock.call();
+        if (locked.getAndSet(true)) {
+            throw new IllegalStateException("the lock has two holders");
+        }
+        locked.set(false);
+        hold.close();
+    }
+
+    private static void putAnywhere(Instance instance) throws Exception {
+        byte[] value = new byte[VALUE_BYTES];
+        ThreadLocalRandom.current().nextBytes(value);
+        instance.put("/key" + ThreadLocalRandom.current().nextInt(KEYS), value);
+    }
+
+    /** Returns the times from the start of a write to the callback in another instance. */
+    private long[] callbacks(int count) throws Exception {
+        long[] nanos = new long[count];
+        for (int number = 0; number < count; number++) {
+            byte[] value = ByteBuffer.allocate(VALUE_BYTES).putLong(++sequence).array();
+            long start = System.nanoTime();
+            instance(number).put("/signal" + number % 3, value);
+            Arrival arrival;
+            do {
+                arrival = Objects.requireNonNull(arrivals.poll(20, TimeUnit.SECONDS), "no callback within 20 s");
+            } while (arrival.sequence != sequence);
+            nanos[number] = arrival.nanos - start;
+        }
+        return nanos;
+    }
+
+    private interface Step {
+        void run(int thread, int number) throws Exception;
+    }
+
+    /** Lets some threads share a number of steps, and returns the time of each step. */
+    private static long[] repeat(int threads, int count, Step step) throws Exception {
+        long[] nanos = new long[count];
+        AtomicInteger next = new AtomicInteger();
+        inParallel(threads, thread -> {
+            for (int number = next.getAndIncrement(); number < count; number = next.getAndIncrement()) {
+                long start = System.nanoTime();
+                step.run(thread, number);
+                nanos[number] = System.nanoTime() - start;
+            }
+            return true;
+        });
+        return nanos;
+    }
+
+    private static <T> List<T> inParallel(int threads, Work<T> work) throws Exception {
+        List<Future<T>> running = new ArrayList<>();
+        for (int thread = 0; thread < threads; thread++) {
+            int number = thread;
+            running.add(THREADS.submit(() -> work.run(number)));
+        }
+        List<T> results = new ArrayList<>();
+        for (Future<T> each : running) {
+            results.add(each.get());
+        }
+        return results;
+    }
+}

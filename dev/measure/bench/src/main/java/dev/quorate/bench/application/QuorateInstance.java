@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.bench.application;
+
+import dev.quorate.Quorate;
+import dev.quorate.api.bytes.Bytes;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+
+/** An instance that uses Quorate's library. */
+record QuorateInstance(Quorate store) implements Instance {
+    static Instance connect(int port) {
+        return new QuorateInstance(Quorate.open("http://127.0.0.1:" + port));
+    }
+
+    /** Starts the member with the number 1, 2 or 3, and waits for a quorum. */
+    static Instance embed(Path folder, int member, int firstPort) {
+        String cluster = "m1=http://127.0.0.1:%d,m2=http://127.0.0.1:%d,m3=http://127.0.0.1:%d"
+                .formatted(firstPort, firstPort + 1, firstPort + 2);
+        return new QuorateInstance(Quorate.open("file:" + folder + "?name=m" + member + "&initial-cluster=" + cluster));
+    }
+
+    @Override
+    public void create(String key, byte[] value) {
+        put(key, value);
+    }
+
+    @Override
+    public void put(String key, byte[] value) {
+        store.put(Bytes.utf8(key), Bytes.copyOf(value));
+    }
+
+    @Override
+    public Callable<AutoCloseable> lock(String name) {
+        return () -> store.lock(name);
+    }
+
+    @Override
+    public void subscribe(String key, Consumer<byte[]> callback) {
+        var unused = store.watch(
+                key,
+                changes ->
+                        changes.forEach(change -> callback.accept(change.bytes().toArray())));
+    }
+}
