@@ -13,6 +13,9 @@ import dev.quorate.raft.spi.Random;
  * <p>It only requests pre-votes, and members that still receive heartbeats reject them. A live leader is therefore not
  * replaced unless a majority of the members finds its address closed.
  *
+ * <p>After a split vote it tries again. Each candidacy gets twice the time of the one before, so that votes from slow
+ * disks arrive in the end.
+ *
  * <p>Confined to the thread that runs the mailbox.
  */
 final class DeadLeaderDetector {
@@ -22,6 +25,9 @@ final class DeadLeaderDetector {
     private final RaftCore core;
     private final Random random;
     private final boolean preVote;
+    private final int electionTicks;
+    private long candidateTerm;
+    private int voteTicks; // time that the next candidacy gets to win; 0 while no early election runs
     private int attemptsLeft;
     private int ticksLeft;
 
@@ -29,6 +35,7 @@ final class DeadLeaderDetector {
         this.core = core;
         this.random = random;
         preVote = config.times().preVote();
+        electionTicks = config.times().electionTicks();
     }
 
     /** Called when all addresses of a member refuse connections, or the member is removed. */
@@ -36,20 +43,20 @@ final class DeadLeaderDetector {
         if (preVote && core.leaderId() == memberId) {
             core.forgetLeader();
             attemptsLeft = ATTEMPTS;
+            voteTicks = 1;
             ticksLeft = 1 + random.nextInt(SPREAD_TICKS);
         }
     }
 
     void tick() {
-        if (attemptsLeft == 0) {
-            return;
-        }
-        if (core.leaderId() != Message.NOBODY || core.role() == Role.CANDIDATE) {
-            attemptsLeft = 0;
-            return;
-        }
-        ticksLeft--;
-        if (ticksLeft <= 0) {
+        if (voteTicks == 0 || core.leaderId() != Message.NOBODY) {
+            voteTicks = 0;
+        } else if (core.role() == Role.CANDIDATE && core.term() != candidateTerm) {
+            candidateTerm = core.term();
+            attemptsLeft = voteTicks < electionTicks ? ATTEMPTS : 0;
+            ticksLeft = voteTicks + random.nextInt(SPREAD_TICKS);
+            voteTicks = Math.min(2 * voteTicks, electionTicks);
+        } else if (attemptsLeft > 0 && --ticksLeft <= 0) {
             attemptsLeft--;
             ticksLeft = 1 + random.nextInt(SPREAD_TICKS);
             core.campaign();
