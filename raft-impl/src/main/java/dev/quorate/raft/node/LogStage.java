@@ -231,18 +231,11 @@ final class LogStage {
      * the mailbox.
      */
     private void deliver(@Nullable Snapshot receivedSnapshot, List<Entry> batch, List<Message> batchResponses) {
-        List<Message> own = batchResponses;
-        List<Message> others = List.of();
+        List<Message> own = new ArrayList<>();
+        List<Message> others = new ArrayList<>();
         for (int i = 0; i < batchResponses.size(); i++) {
-            if (batchResponses.get(i).to() != memberId) {
-                own = batchResponses.stream()
-                        .filter(message -> message.to() == memberId)
-                        .toList();
-                others = batchResponses.stream()
-                        .filter(message -> message.to() != memberId)
-                        .toList();
-                break;
-            }
+            Message response = batchResponses.get(i);
+            (response.to() == memberId ? own : others).add(response);
         }
         if (!others.isEmpty()) {
             listener.send(MessageCoalescer.coalesce(others));

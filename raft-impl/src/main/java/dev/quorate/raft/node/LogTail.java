@@ -66,7 +66,9 @@ final class LogTail implements LogStorage {
         for (long i = first; i <= lastIndex(); i++) {
             bytes -= size(entries.get(i));
         }
-        termsByFirstIndex.tailMap(first, true).clear();
+        while (termsByFirstIndex.lastKey() >= first) {
+            termsByFirstIndex.pollLastEntry();
+        }
         long term = termsByFirstIndex.lastEntry().getValue();
         for (int i = 0; i < more.size(); i++) {
             Entry entry = more.get(i);

@@ -26,7 +26,18 @@ final class LiveBytes implements WriteBatch.Visitor {
     private long growth;
     private boolean appendsOnly;
 
-    private record Row(int bucket, Bytes key) {}
+    /** The generated methods of a record are slow until the optimizing compiler has inlined them. */
+    private record Row(int bucket, Bytes key) {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Row row && bucket == row.bucket && key.equals(row.key);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * key.hashCode() + bucket;
+        }
+    }
 
     LiveBytes(StorageReader store) {
         this.store = store;
