@@ -57,10 +57,12 @@ final class ClaimHold implements Hold {
         if (closed.getAndSet(true)) {
             return;
         }
-        if (!claim.release()) {
+        if (claim.release()) {
+            client.cleanup.await(claim.revoked(), client.limitNanos);
+        }
+        if (claim.wasLost()) {
             throw new HoldLostException(this + " was lost before it was closed");
         }
-        client.cleanup.await(claim.revoked(), client.limitNanos);
     }
 
     @Override

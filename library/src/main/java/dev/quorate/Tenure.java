@@ -25,7 +25,8 @@ final class Tenure implements Tracked {
                 context.scheduler(),
                 context.ttl().toSeconds(),
                 !context.client().store.remote(),
-                log);
+                log,
+                context.client().claimPool.in(context.storedKey(Bytes.EMPTY)));
     }
 
     void begin() {

@@ -55,31 +55,43 @@ final class Attempts {
 
     /** Completes after a pause that grows with the number of earlier failures. */
     CompletableFuture<Void> pause(int failures) {
-        CompletableFuture<Void> over = track(new CompletableFuture<>());
-        Future<?> timer = scheduler.schedule(() -> over.complete(null), Transients.recipePauseNanos(failures));
-        var unused = over.whenComplete((done, failure) -> timer.cancel(false));
+        return after(Transients.recipePauseNanos(failures));
+    }
+
+    /** Makes one attempt of a call, and cancels it after some time. */
+    <T> CompletableFuture<T> once(Supplier<CompletableFuture<T>> call, long nanos) {
+        CompletableFuture<T> attempt;
+        try {
+            attempt = track(call.get());
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        Future<?> timer = scheduler.schedule(() -> attempt.cancel(false), nanos);
+        return attempt.whenComplete((answer, failure) -> timer.cancel(false));
+    }
+
+    /** Completes after some time, or never: {@link #cancel} only stops its timer, which is cheaper than a failure. */
+    CompletableFuture<Void> after(long nanos) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        add(scheduler.schedule(() -> over.complete(null), nanos));
         return over;
     }
 
     /** Returns the given future, which {@link #cancel} now cancels. */
     <T> CompletableFuture<T> track(CompletableFuture<T> future) {
-        boolean wanted;
-        synchronized (this) {
-            wanted = !canceled;
-            if (wanted) {
-                pending.add(future);
-            }
-        }
-        if (wanted) {
-            var unused = future.whenComplete((answer, failure) -> forgetDone());
-        } else {
-            future.cancel(false);
-        }
+        add(future);
         return future;
     }
 
-    private synchronized void forgetDone() {
-        pending.removeIf(Future::isDone);
+    private void add(Future<?> future) {
+        synchronized (this) {
+            if (!canceled) {
+                pending.removeIf(Future::isDone);
+                pending.add(future);
+                return;
+            }
+        }
+        future.cancel(false);
     }
 
     /** Cancels all that is pending, and all that is started later. */

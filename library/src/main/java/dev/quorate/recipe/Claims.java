@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The locks, candidates and registrations of one client. Works with the services of a member or of a remote cluster.
@@ -25,22 +26,25 @@ public final class Claims {
     private final long ttlSeconds;
     private final boolean embedded;
     private final WorkLog log;
+    private final @Nullable ClaimPool pool;
     private final Set<Claim> unrevoked = new LinkedHashSet<>(); // guarded by this, like the fields below
     private final Set<StandingClaim> standing = new LinkedHashSet<>();
     private final Set<LockQueues.Waiter> waiters = new LinkedHashSet<>();
     private boolean closed;
 
-    /** Creates it for a remote cluster, with the TTL of each lease. It logs nothing. */
+    /** Creates it for a remote cluster, with the TTL of each lease. It logs and reuses nothing. */
     public Claims(Scheduler scheduler, long ttlSeconds) {
-        this(scheduler, ttlSeconds, false, new WorkLog(scheduler, null));
+        this(scheduler, ttlSeconds, false, new WorkLog(scheduler, null), null);
     }
 
     /**
      * Creates it.
      *
      * @param embedded whether the services are those of one member, so that its stop ends all claims
+     * @param pool of the same store and namespace as the services of all calls; null to reuse nothing
      */
-    public Claims(Scheduler scheduler, long ttlSeconds, boolean embedded, WorkLog log) {
+    public Claims(Scheduler scheduler, long ttlSeconds, boolean embedded, WorkLog log, @Nullable ClaimPool pool) {
+        this.pool = pool;
         this.log = log;
         this.embedded = embedded;
         this.scheduler = scheduler;
@@ -94,7 +98,7 @@ public final class Claims {
 
     /** Returns a claim that has not begun and has no owner. */
     Claim create(Services services) {
-        return new Claim(services, scheduler, embedded, log);
+        return new Claim(services, pool == null ? ClaimPool.none(services, scheduler) : pool, scheduler, embedded, log);
     }
 
     long ttlSeconds() {

@@ -10,7 +10,6 @@ import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
-import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.LeaseGrantResponse;
 import dev.quorate.api.model.RangeRequest;
@@ -21,10 +20,7 @@ import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.problem.QuotaReport;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.apiguardian.api.API;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Queue of participants, the base of locks and elections. Each participant creates a key under a common prefix. The
@@ -40,20 +36,8 @@ public final class KeyQueue {
     private final Kv kv;
     private final Watches watches;
     private final Leases leases;
-    private final @Nullable Consumer<KeyValue> onWait;
 
     KeyQueue(Kv kv, Watches watches, Leases leases) {
-        this(kv, watches, leases, null);
-    }
-
-    /**
-     * Creates a queue for a caller that repeats each wait that fails. A wait then also fails when its watcher resumes,
-     * because a store that was restored meanwhile may never send the deletion.
-     *
-     * @param onWait gets each key for whose deletion a participant begins to wait; null if the caller repeats no wait
-     */
-    KeyQueue(Kv kv, Watches watches, Leases leases, @Nullable Consumer<KeyValue> onWait) {
-        this.onWait = onWait;
         this.kv = kv;
         this.watches = watches;
         this.leases = leases;
@@ -101,9 +85,6 @@ public final class KeyQueue {
             if (last.kvs().isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
-            if (onWait != null) {
-                onWait.accept(last.kvs().get(0));
-            }
             Bytes predecessor = last.kvs().get(0).key();
             return awaitDeletion(predecessor, last.header().revision(), until)
                     .thenCompose(gone -> awaitTurn(name, createRevisionMax, until));
@@ -111,28 +92,22 @@ public final class KeyQueue {
     }
 
     /** Waits until a key is deleted. Fails if the watch ends, or as {@link #awaitTurn} does. */
-    CompletableFuture<Void> awaitDeletion(Bytes key, long fromRevision, CompletableFuture<?> until) {
+    private CompletableFuture<Void> awaitDeletion(Bytes key, long fromRevision, CompletableFuture<?> until) {
         CompletableFuture<Void> gone = new CompletableFuture<>();
-        AtomicBoolean created = new AtomicBoolean();
         SingleWatch.open(
                 watches,
                 WatchCreateRequest.of(KeyRange.single(key)).from(fromRevision),
-                response -> onResponse(response, created, gone),
+                response -> onResponse(response, gone),
                 subscription -> {
-                    if (onWait != null) {
-                        subscription.reportResumptions();
-                    }
                     gone.whenComplete((done, failure) -> subscription.close());
                     until.whenComplete((done, failure) -> gone.completeExceptionally(new CancellationException()));
                 });
         return gone;
     }
 
-    private static void onResponse(WatchResponse response, AtomicBoolean created, CompletableFuture<Void> gone) {
+    private static void onResponse(WatchResponse response, CompletableFuture<Void> gone) {
         if (response.canceled()) {
             gone.completeExceptionally(watchFailure(response));
-        } else if (response.created() && created.getAndSet(true)) {
-            gone.completeExceptionally(new EtcdException(StatusCode.UNAVAILABLE, "the connection was interrupted"));
         } else if (response.events().stream().anyMatch(event -> event.type() == EventType.DELETE)) {
             gone.complete(null);
         }

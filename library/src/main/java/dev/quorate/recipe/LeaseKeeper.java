@@ -29,9 +29,9 @@ public final class LeaseKeeper implements AutoCloseable {
     private final long id;
     private final Scheduler scheduler;
     private final boolean exclusive;
-    private final WorkLog log;
     private final Consumer<LeaseKeepAliveResponse> onRenewal;
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
+    private volatile WorkLog log;
     private long validUntilNanos; // guarded by this, like the fields below
     private long intervalNanos;
     private int failures;
@@ -66,7 +66,7 @@ public final class LeaseKeeper implements AutoCloseable {
         then(
                 leases.grant(new LeaseGrantRequest(ttlSeconds, 0)),
                 result,
-                granted -> new LeaseKeeper(leases, granted.id(), scheduler, exclusive, log, response -> log.succeeded())
+                granted -> new LeaseKeeper(leases, granted.id(), scheduler, exclusive, log, response -> {})
                         .start(sentNanos, granted.ttlSeconds(), result));
         return result;
     }
@@ -169,6 +169,7 @@ public final class LeaseKeeper implements AutoCloseable {
             }
         }
         if (response.ttlSeconds() > 0) {
+            log.succeeded();
             onRenewal.accept(response);
         } else if (end()) {
             lost.complete(null);
@@ -203,6 +204,16 @@ public final class LeaseKeeper implements AutoCloseable {
     /** Returns whether the lease counts as held. It reads the clock, so it is right after a pause of the JVM too. */
     public synchronized boolean isHeld() {
         return !ended && (!exclusive || scheduler.nanos() - validUntilNanos < 0);
+    }
+
+    /** Returns whether the lease is held, and no renewal is overdue by more than a fifteenth of the TTL. */
+    synchronized boolean isFresh() {
+        return !ended && validUntilNanos - scheduler.nanos() > intervalNanos / 2 * 3;
+    }
+
+    /** Changes the log of the renewals. */
+    void reportTo(WorkLog next) {
+        log = next;
     }
 
     /** Completes when the lease is lost, but not after {@link #close}. Callbacks must not block. */

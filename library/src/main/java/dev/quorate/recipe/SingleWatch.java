@@ -5,7 +5,6 @@ import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,11 +41,6 @@ final class SingleWatch implements AutoCloseable {
         opened.accept(watch);
         stream.create(request);
         watch.drain();
-    }
-
-    /** See {@link WatchStream#reportResumptions}. Must be called before the first response. */
-    synchronized void reportResumptions() {
-        Objects.requireNonNull(stream).reportResumptions();
     }
 
     private void drain() {

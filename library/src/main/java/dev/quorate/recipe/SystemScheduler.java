@@ -3,6 +3,7 @@ package dev.quorate.recipe;
 
 import java.time.Instant;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -12,9 +13,12 @@ import org.jspecify.annotations.Nullable;
 final class SystemScheduler implements Scheduler, ThreadFactory {
     private static final long RELEASED_IDLE_MILLIS = 5;
     private static final long JOIN_MILLIS = 250;
+    private static final long ANCHOR_NANOS_MAX = 100_000_000;
 
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, this);
     private volatile @Nullable Thread latest;
+    private volatile @Nullable ScheduledFuture<?> anchor;
+    private volatile boolean released;
 
     SystemScheduler() {
         timer.setRemoveOnCancelPolicy(true);
@@ -34,12 +38,31 @@ final class SystemScheduler implements Scheduler, ThreadFactory {
 
     @Override
     public Future<?> schedule(Runnable task, long delayNanos) {
+        anchorBefore(delayNanos);
         return timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * Keeps an empty task ahead of a new one. The executor wakes its thread for each task that becomes the earliest,
+     * which would be each timeout of a client that makes one call at a time.
+     */
+    private void anchorBefore(long delayNanos) {
+        ScheduledFuture<?> last = anchor;
+        if (delayNanos > 0
+                && !released
+                && (last == null || last.isDone() || last.getDelay(TimeUnit.NANOSECONDS) > delayNanos)) {
+            anchor = timer.schedule(() -> {}, Math.min(delayNanos, ANCHOR_NANOS_MAX), TimeUnit.NANOSECONDS);
+        }
     }
 
     @Override
     public void release() {
+        released = true;
         timer.setKeepAliveTime(RELEASED_IDLE_MILLIS, TimeUnit.MILLISECONDS);
+        ScheduledFuture<?> last = anchor;
+        if (last != null) {
+            last.cancel(false);
+        }
         Thread thread = latest;
         try {
             if (thread != null) {

@@ -22,7 +22,7 @@ class ClaimsTest {
     private static final Bytes NAME = Bytes.utf8("m");
 
     private final LeasedStore store = new LeasedStore();
-    private final Claims claims = new Claims(store, 10, true, new WorkLog(store, null));
+    private final Claims claims = new Claims(store, 10, true, new WorkLog(store, null), null);
 
     @AfterEach
     void leavesNoTimerAndNoWatcher() {
@@ -142,13 +142,13 @@ class ClaimsTest {
     }
 
     @Test
-    void aWaiterDoesNotHoldIfItHasMissedTheDeletionOfItsKey() {
+    void aWaiterDoesNotHoldIfItLearnsLateThatItsKeyWasDeletedBeforeItsTurn() {
         Claim first = lock();
+        Runnable answer = store.delayNextAnswer("txn");
         Claim second = lock();
-        store.silent = true;
         store.delete(KeyQueue.key(NAME, 2));
-        store.silent = false;
         first.release();
+        answer.run();
         assertFails(second.acquired(), EtcdError.MUTEX_SESSION_EXPIRED);
     }
 
@@ -166,6 +166,7 @@ class ClaimsTest {
     void watchersReturnAndFindWhatTheyHaveMissed(long compactRevision) {
         Claim first = lock();
         Claim second = lock();
+        store.pass(100);
         store.endWatchers(compactRevision);
         store.pass(1000);
         assertThat(first.isHeld()).isTrue();
@@ -179,6 +180,7 @@ class ClaimsTest {
         assertThat(first.lost()).isCompleted();
         assertThat(second.isHeld()).isTrue();
         store.delete(second.key().key());
+        store.pass(20);
         assertThat(second.lost()).isCompleted();
     }
 
@@ -187,6 +189,7 @@ class ClaimsTest {
         Claim holder = lock();
         Claim waiter = lock();
         StandingClaim registration = register("a");
+        store.pass(100);
         store.outage = EtcdError.STOPPED;
         store.endWatchers(0);
         store.pass(1000);

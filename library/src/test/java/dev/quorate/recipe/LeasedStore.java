@@ -7,6 +7,9 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareTarget;
+import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.DeleteRangeResponse;
+import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.KeyValue;
@@ -63,6 +66,10 @@ public final class LeasedStore implements Scheduler {
 
     long revision = 1;
     int calls;
+    int openedStreams;
+    int deliveries;
+    private final Set<Stream> streams = new HashSet<>();
+    private final List<Event> deletions = new ArrayList<>();
 
     private final List<Watcher> watchers = new ArrayList<>();
     private final Map<String, Queue<Script>> scripts = new HashMap<>();
@@ -99,6 +106,16 @@ public final class LeasedStore implements Scheduler {
         return () -> arrival.complete(null);
     }
 
+    /** Like {@link #delayNext}, but answers at once with a timeout. */
+    Runnable timeOutNext(String method) {
+        CompletableFuture<Void> arrival = new CompletableFuture<>();
+        script(method, call -> {
+            var unused = arrival.thenCompose(arrived -> call.get());
+            return CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception());
+        });
+        return () -> arrival.complete(null);
+    }
+
     /** Applies the next call of a method at once, but answers it only when the result is run. */
     Runnable delayNextAnswer(String method) {
         CompletableFuture<Void> arrival = new CompletableFuture<>();
@@ -110,7 +127,7 @@ public final class LeasedStore implements Scheduler {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> switch (method.getName()) {
                     case "kv", "leases", "watches" -> proxy(method.getReturnType());
-                    case "open" -> new Watcher((Runnable) arguments[0]);
+                    case "open" -> new Stream((Runnable) arguments[0]);
                     default -> call(method.getName(), arguments[0]);
                 }));
     }
@@ -151,7 +168,7 @@ public final class LeasedStore implements Scheduler {
                 .filter(key -> request.range().contains(key.key()))
                 .filter(key -> request.maxCreateRevision() == 0 || key.createRevision() <= request.maxCreateRevision())
                 .sorted(request.sortOrder() == SortOrder.DESCEND ? byAge.reversed() : byAge)
-                .limit(1)
+                .limit(Math.max(1, request.limit()))
                 .toList();
         return new RangeResponse(header(), KeyValues.of(found), false, found.size());
     }
@@ -160,14 +177,20 @@ public final class LeasedStore implements Scheduler {
         boolean holds = request.compares().stream().allMatch(this::holds);
         List<ResponseOp> responses = new ArrayList<>();
         for (RequestOp op : holds ? request.success() : request.failure()) {
-            responses.add(op instanceof PutRequest put ? put(put) : range((RangeRequest) op));
+            responses.add(
+                    op instanceof PutRequest put
+                            ? put(put)
+                            : op instanceof RangeRequest read ? range(read) : delete((DeleteRangeRequest) op));
         }
         return new TxnResponse(header(), holds, responses);
     }
 
-    /** Claims ask whether keys are absent, or unchanged. */
+    /** Claims ask whether keys are absent, the same, or unchanged. */
     private boolean holds(Compare compare) {
         KeyValue found = keys.get(compare.range().key());
+        if (compare.target() == CompareTarget.CREATE && compare.number() != 0) {
+            return found != null && found.createRevision() == compare.number();
+        }
         return compare.target() == CompareTarget.MOD
                 ? found != null && found.modRevision() == compare.number()
                 : keys.keySet().stream().noneMatch(compare.range()::contains);
@@ -192,24 +215,31 @@ public final class LeasedStore implements Scheduler {
         return new LeaseRevokeResponse(header());
     }
 
+    private DeleteRangeResponse delete(DeleteRangeRequest request) {
+        delete(request.range().key());
+        return new DeleteRangeResponse(header(), 1, KeyValues.EMPTY);
+    }
+
     void delete(Bytes key) {
-        KeyValue old = Objects.requireNonNull(keys.remove(key));
-        revision++;
-        Events events = Events.ofEncoded(List.of(Events.encode(EventType.DELETE, old.encode(), null)));
-        List.copyOf(watchers).stream()
-                .filter(watcher -> !silent && watcher.key.equals(key))
-                .forEach(watcher -> watcher.send(new WatchResponse(header(), 0, false, false, 0, "", false, events)));
+        Objects.requireNonNull(keys.remove(key));
+        Event deletion = new Event(EventType.DELETE, new KeyValue(key, 0, ++revision, 0, Bytes.EMPTY, 0), null);
+        if (!silent) {
+            deletions.add(deletion);
+            deliveries += (int) watchers.stream()
+                    .filter(watcher -> watcher.request.range().contains(key))
+                    .count();
+            List.copyOf(watchers).forEach(watcher -> watcher.send(deletion));
+        }
     }
 
     /** Cancels all watchers, with a compact revision or 0. */
     void endWatchers(long compactRevision) {
-        WatchResponse end = new WatchResponse(header(), 0, false, true, compactRevision, "", false, Events.EMPTY);
-        List.copyOf(watchers).forEach(watcher -> watcher.send(end));
+        List.copyOf(watchers).forEach(watcher -> watcher.send(false, true, compactRevision, Events.EMPTY));
     }
 
-    /** Returns whether no timer and no watcher is left. */
+    /** Returns whether no timer and no stream is left. */
     boolean isIdle() {
-        return watchers.isEmpty() && timers.stream().allMatch(timer -> timer.handle.isDone());
+        return streams.isEmpty() && timers.stream().allMatch(timer -> timer.handle.isDone());
     }
 
     @Override
@@ -242,31 +272,46 @@ public final class LeasedStore implements Scheduler {
         now += TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
-    private final class Watcher implements WatchStream {
-        private final Runnable onAvailable;
-        private final Queue<WatchResponse> responses = new ArrayDeque<>();
-        private Bytes key = Bytes.EMPTY;
-        private boolean closed;
-
-        Watcher(Runnable onAvailable) {
-            this.onAvailable = onAvailable;
+    private record Watcher(Stream stream, WatchCreateRequest request) {
+        void send(Event deletion) {
+            if (request.range().contains(deletion.kv().key())
+                    && deletion.kv().modRevision() >= request.startRevision()) {
+                Events events = Events.ofEncoded(
+                        List.of(Events.encode(EventType.DELETE, deletion.kv().encode(), null)));
+                send(false, false, 0, events);
+            }
         }
 
-        void send(WatchResponse response) {
-            responses.add(response);
-            onAvailable.run();
+        void send(boolean created, boolean canceled, long compactRevision, Events events) {
+            ResponseHeader header = ResponseHeader.ofRevision(0);
+            stream.responses.add(new WatchResponse(
+                    header, request.watchId(), created, canceled, compactRevision, "", false, events));
+            stream.onAvailable.run();
+        }
+    }
+
+    private final class Stream implements WatchStream {
+        private final Runnable onAvailable;
+        private final Queue<WatchResponse> responses = new ArrayDeque<>();
+
+        Stream(Runnable onAvailable) {
+            this.onAvailable = onAvailable;
+            streams.add(this);
+            openedStreams++;
         }
 
         @Override
         public void create(WatchCreateRequest request) {
-            key = request.range().key();
-            if (!closed) {
-                watchers.add(this);
-            }
+            Watcher watcher = new Watcher(this, request);
+            watchers.add(watcher);
+            watcher.send(true, false, 0, Events.EMPTY);
+            List.copyOf(deletions).forEach(watcher::send);
         }
 
         @Override
-        public void cancel(long watchId) {}
+        public void cancel(long watchId) {
+            watchers.removeIf(watcher -> watcher.stream == this && watcher.request.watchId() == watchId);
+        }
 
         @Override
         public void requestProgress() {}
@@ -278,8 +323,8 @@ public final class LeasedStore implements Scheduler {
 
         @Override
         public void close() {
-            closed = true;
-            watchers.remove(this);
+            streams.remove(this);
+            watchers.removeIf(watcher -> watcher.stream == this);
         }
     }
 }

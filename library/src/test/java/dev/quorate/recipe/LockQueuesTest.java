@@ -31,7 +31,7 @@ class LockQueuesTest {
     }
 
     private Waiter call(LockQueues client, boolean waits) {
-        Claims owner = new Claims(store, 10, true, new WorkLog(store, null));
+        Claims owner = new Claims(store, 10, true, new WorkLog(store, null), null);
         owners.add(owner);
         return owner.await(client, LOCK, store.services, () -> waits);
     }
@@ -125,6 +125,7 @@ class LockQueuesTest {
     @Test
     void oneOfTheCallersThatWillNotWaitGetsAFreeLockAlsoAfterAnUnknownOutcome() {
         store.loseNextAnswer("txn");
+        store.delayNext("range");
         Waiter first = call(here, false);
         Waiter second = call(here, false);
         Waiter remote = call(elsewhere, false);

@@ -7,7 +7,9 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.client.RemoteServices;
 import dev.quorate.client.RemoteSettings;
 import dev.quorate.guest.ReplaceableServices;
+import dev.quorate.recipe.ClaimPool;
 import dev.quorate.recipe.Claims;
+import dev.quorate.recipe.WorkLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,6 +25,7 @@ final class Application {
     final Tally tally;
     final ClientProcess process;
     final Services services;
+    final ClaimPool pool;
     final Claims claims;
     final List<SimulatedChannel> channels = new ArrayList<>();
     final List<Use> uses = new ArrayList<>();
@@ -35,7 +38,6 @@ final class Application {
         this.world = world;
         this.tally = tally;
         process = new ClientProcess(world);
-        claims = newClaims();
         List<String> urls = members.stream()
                 .map(member -> ServerSettings.clientUrl(member.id()))
                 .toList();
@@ -47,6 +49,8 @@ final class Application {
                         .withScheduler(process)
                         .withTimeLimit(Duration.ofSeconds(1L + world.dice(5)))
                         .withRoundRobin(world.dice(4) == 0));
+        pool = ClaimPool.of(services, process);
+        claims = newClaims();
     }
 
     /** Starts a program in the process of a member. Its recipes run on the threads of that member. */
@@ -55,8 +59,9 @@ final class Application {
         this.tally = tally;
         world = member.world();
         process = new ClientProcess(member);
-        claims = newClaims();
         services = member.services();
+        pool = ClaimPool.of(services, process);
+        claims = newClaims();
     }
 
     /** Starts a program that outlives its member, as one does whose store restarts the member. */
@@ -65,9 +70,10 @@ final class Application {
         this.world = world;
         this.tally = tally;
         process = new ClientProcess(world);
-        claims = newClaims();
         ReplaceableServices replaceable = new ReplaceableServices();
         services = replaceable.services();
+        pool = ClaimPool.of(services, process);
+        claims = newClaims();
         detach(replaceable);
         follower = () -> follow(member.life(), replaceable);
     }
@@ -96,7 +102,7 @@ final class Application {
     }
 
     private Claims newClaims() {
-        return new Claims(process, 2L + world.dice(4));
+        return new Claims(process, 2L + world.dice(4), false, new WorkLog(process, null), pool);
     }
 
     boolean isRemote() {

@@ -163,8 +163,9 @@ final class Applications {
         await.accept(
                 "a closed recipe ends, and leaves no watcher",
                 all(app -> app.uses.isEmpty() && app.channels.stream().noneMatch(SimulatedChannel::isWatching)));
-        List<CompletableFuture<Void>> closing =
-                running.stream().map(app -> app.claims.close()).toList();
+        List<CompletableFuture<Void>> closing = running.stream()
+                .map(app -> app.claims.close().thenCompose(closed -> app.pool.close()))
+                .toList();
         await.accept("all leases are revoked", () -> closing.stream().allMatch(CompletableFuture::isDone));
         List<KeyValue> left =
                 world.revisions().range(Holds.KEYS, world.revisions().last());

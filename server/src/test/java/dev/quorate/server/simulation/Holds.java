@@ -33,15 +33,32 @@ final class Holds {
     private final Tally tally;
     private final List<Hold> valid = new ArrayList<>();
     private final List<Hold> over = new ArrayList<>(); // until their keys are revoked
-    // Iteration order of the next three must not matter.
+    // Iteration order of the next five must not matter.
     private final Map<String, Long> tokens = new HashMap<>(); // of the last hold of each name
     private final Map<Bytes, Long> writers = new HashMap<>(); // token of the last write of each guarded key
-    private final Set<Bytes> evicted = new HashSet<>();
+    private final Map<Bytes, Long> releases = new HashMap<>(); // last revision when each claim had ended, by its value
+    private final Set<Long> evicted = new HashSet<>(); // leases, since a later key of one may be hit
+    private final Set<Long> leases = new HashSet<>();
+    private int claims;
     private long checkedRevision = 1;
 
     Holds(ServerWorld world, Tally tally) {
         this.world = world;
         this.tally = tally;
+    }
+
+    /** Returns a value that no other claim has. */
+    Bytes newValue() {
+        return Bytes.utf8("claim" + ++claims);
+    }
+
+    /** Called when the claim with a value has reported that its key is gone. */
+    void released(Bytes value) {
+        releases.put(value, world.revisions().last());
+    }
+
+    boolean isEvicted(KeyValue key) {
+        return evicted.contains(key.lease());
     }
 
     /** Called at the moment at which a claim is acquired. */
@@ -54,9 +71,12 @@ final class Holds {
                 "a hold begins when its key is first and still exists",
                 key,
                 queue);
-        if (!evicted.contains(key.key())) {
+        if (!isEvicted(key)) {
             Long last = tokens.put(name, key.createRevision());
             app.require(last == null || last < key.createRevision(), "fencing tokens only grow", key, last);
+        }
+        if (!leases.add(key.lease())) {
+            tally.count(Tally.Kind.LEASE_REUSED);
         }
         valid.add(new Hold(app, name, claim));
         tally.count(app.isRemote() ? Tally.Kind.REMOTE_HOLD : Tally.Kind.EMBEDDED_HOLD);
@@ -83,7 +103,7 @@ final class Holds {
         List<KeyValue> keys = world.revisions().range(KEYS, world.revisions().last());
         if (!keys.isEmpty()) {
             KeyValue key = keys.get(world.dice(keys.size()));
-            evicted.add(key.key());
+            evicted.add(key.lease());
             tally.count(Tally.Kind.EVICTION);
             var unused = world.dice(2) == 0
                     ? member.services().leases().revoke(key.lease())
@@ -99,10 +119,10 @@ final class Holds {
         valid.removeIf(hold -> hold.app().process.isDead() || (!hold.claim().isHeld() && over.add(hold)));
         Map<String, Hold> holders = new HashMap<>();
         for (Hold hold : valid) {
-            if (!evicted.contains(hold.claim().key().key())) {
+            if (!isEvicted(hold.claim().key())) {
                 Hold other = holders.put(hold.name(), hold);
                 hold.app().require(other == null, "no two holds of a name are valid at one time", hold, other);
-                hold.app().require(exists(hold.claim().key().key()), "a hold ends before its lease expires", hold);
+                hold.app().require(exists(hold.claim().key()), "a hold ends before its lease expires", hold);
             }
         }
         while (checkedRevision < world.revisions().last()) {
@@ -111,6 +131,11 @@ final class Holds {
     }
 
     private void checkWrite(KeyValue kv) {
+        world.rules()
+                .require(
+                        kv.modRevision() <= releases.getOrDefault(kv.value(), Long.MAX_VALUE),
+                        "a released key never returns",
+                        kv);
         if (GUARDED.contains(kv.key())) {
             long token = Long.parseLong(kv.value().toUtf8());
             Long last = writers.put(kv.key(), token);
@@ -121,6 +146,12 @@ final class Holds {
                             kv,
                             String.valueOf(last));
         }
+    }
+
+    /** Returns whether a key still exists, and is not a later one of the same name. */
+    boolean exists(KeyValue key) {
+        Revisions.Row row = world.revisions().at(key.key(), world.revisions().last());
+        return row != null && !row.tombstone() && row.kv().createRevision() == key.createRevision();
     }
 
     /** Returns whether a key exists in the latest revision. */

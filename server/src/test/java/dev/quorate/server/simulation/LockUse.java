@@ -23,11 +23,13 @@ final class LockUse implements Use {
 
     /** Returns how long a holder works: mostly for a moment, sometimes for several renewals. */
     static int workMillis(Application app) {
-        return app.world.dice(app.world.dice(4) == 0 ? 6_000 : 600);
+        return app.world.dice(new int[] {6_000, 600, 600, 30}[app.world.dice(4)]);
     }
 
     private Claim enqueue() {
-        Claim next = app.claims.enqueue(app.services, Bytes.utf8(name), Bytes.EMPTY);
+        Bytes value = holds.newValue();
+        Claim next = app.claims.enqueue(app.services, Bytes.utf8(name), value);
+        var unusedToo = next.revoked().thenRun(() -> holds.released(value));
         var unused = next.acquired().thenRun(() -> holds.acquired(app, name, next));
         app.when(next.acquired(), (key, failure) -> {
             if (closed) {
@@ -68,7 +70,7 @@ final class LockUse implements Use {
         boolean timely = claim.release();
         if (acquired) {
             app.require(
-                    timely == held && claim.lost().isDone() == !held,
+                    timely == held && claim.lost().isDone() == !held || holds.isEvicted(claim.key()),
                     "a holder learns of a loss, and of no other end",
                     held,
                     timely);
@@ -78,10 +80,7 @@ final class LockUse implements Use {
         }
         app.when(claim.revoked(), (nothing, failure) -> {
             ended = true;
-            app.require(
-                    failure == null && !(acquired && holds.exists(claim.key().key())),
-                    "a released key is gone",
-                    failure);
+            app.require(failure == null && !(acquired && holds.exists(claim.key())), "a released key is gone", failure);
         });
     }
 

@@ -22,6 +22,7 @@ final class Tally {
         REMOTE_HOLD,
         EMBEDDED_HOLD,
         HOLD_AFTER_WAIT,
+        LEASE_REUSED,
         WAIT_ABANDONED,
         HOLD_RELEASED,
         HOLD_LOST,

@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.recipe;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.model.Event;
+import dev.quorate.api.model.KeyRange;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** What the claims of one client reuse: leases and a watch stream. Thread-safe. */
+public final class ClaimPool {
+    /** Time for which an unused lease or stream is kept. */
+    static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    /** Receives the deletions of one or more whole revisions. Must not block. */
+    interface Listener {
+        /** Returns whether to stop. The revision is that of the last deletion. */
+        boolean isLast(Set<Bytes> deleted, long revision);
+    }
+
+    final SpareLeases spares;
+    final Bytes namespace;
+    private final SharedWatchStream stream;
+
+    private ClaimPool(SpareLeases spares, SharedWatchStream stream, Bytes namespace) {
+        this.spares = spares;
+        this.stream = stream;
+        this.namespace = namespace;
+    }
+
+    /** Creates a pool for services without a namespace. */
+    public static ClaimPool of(Services services, Scheduler scheduler) {
+        return of(services, scheduler, IDLE_NANOS);
+    }
+
+    /** Creates a pool that keeps nothing, and so need not be closed. */
+    static ClaimPool none(Services services, Scheduler scheduler) {
+        return of(services, scheduler, 0);
+    }
+
+    private static ClaimPool of(Services services, Scheduler scheduler, long idleNanos) {
+        return new ClaimPool(
+                new SpareLeases(services.leases(), scheduler, idleNanos),
+                new SharedWatchStream(services.watches(), scheduler, idleNanos),
+                Bytes.EMPTY);
+    }
+
+    /** Returns this pool for claims whose services add a prefix to each key. */
+    public ClaimPool in(Bytes prefix) {
+        return new ClaimPool(spares, stream, prefix);
+    }
+
+    @Nullable
+    ClaimLease takeLease() {
+        return spares.take(namespace);
+    }
+
+    /** Waits for the first deletion of a key after a revision. See {@link SharedWatchStream#watch} for the result. */
+    CompletableFuture<Void> awaitDeletion(Bytes key, long afterRevision) {
+        return stream.watch(KeyRange.single(namespace.concat(key)), afterRevision + 1, response -> true);
+    }
+
+    /** Watches the deletions under a prefix after a revision. See {@link SharedWatchStream#watch} for the result. */
+    CompletableFuture<Void> watchDeletions(Bytes prefix, long afterRevision, Listener listener) {
+        return stream.watch(KeyRange.prefix(namespace.concat(prefix)), afterRevision + 1, response -> {
+            Set<Bytes> deleted = new HashSet<>();
+            long revision = 0;
+            for (Event event : response.events()) {
+                Bytes key = event.kv().key();
+                deleted.add(key.slice(namespace.length(), key.length()));
+                revision = event.kv().modRevision();
+            }
+            return listener.isLast(deleted, revision);
+        });
+    }
+
+    /** Keeps nothing from now on. The result completes when the revocations of the unused leases have ended. */
+    public CompletableFuture<Void> close() {
+        stream.close();
+        return spares.close();
+    }
+}
