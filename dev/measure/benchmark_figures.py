@@ -36,6 +36,7 @@ REQUESTS = (THROUGHPUT, P99, CPU, PEAK)
 EVENTS = (Figure("throughput", "events", "/s"), Figure("cpu", "CPU per event", "µs"))
 SECOND = (Figure("answered", "answered requests", "/s"), P50, P99)
 PAUSE = Figure("pause", "longest pause of writes", "ms", noisy=True)
+WORST_PAUSE = Figure("worst_pause", "the same in the slowest run", "ms", noisy=True)
 KUBERNETES = (
     THROUGHPUT,
     Figure("p99", "p99 update latency", "ms", noisy=True),
@@ -52,7 +53,7 @@ ROWS: dict[str, tuple[str, tuple[Figure, ...]]] = {
     "three-put1000": (f"puts, 1,000 clients, {CLUSTER}", (*REQUESTS, WRITTEN)),
     "three-get1000": (f"gets, 1,000 clients, {CLUSTER}", (THROUGHPUT, P99, CPU)),
     "three-kubernetes": (f"Kubernetes-like load, {CLUSTER}", KUBERNETES),
-    "three-kill": (f"SIGKILL of the leader, {CLUSTER}", (PAUSE,)),
+    "three-kill": (f"SIGKILL of the leader, {CLUSTER}", (PAUSE, WORST_PAUSE)),
     "three-rolling": (f"rolling restart, {CLUSTER}", (PAUSE, LONGEST)),
     "three-start": (f"new cluster, {CLUSTER}", (START,)),
     "three-first": ("first {first:,} puts, 100 clients, " + CLUSTER, REQUESTS),
@@ -113,21 +114,23 @@ ROWS: dict[str, tuple[str, tuple[Figure, ...]]] = {
 # Quorate divided by etcd. The target of every other figure is to become no worse.
 TARGETS = {
     "three-put1.throughput": 1.5,
-    "three-put1.rss": 2.2,
+    "three-put1.rss": 2.0,
     "three-put100.throughput": 2.0,
     "three-put100.cpu": 0.45,
-    "three-put100.rss": 2.2,
+    "three-put100.rss": 2.0,
     "three-put1000.throughput": 2.0,
     "three-put1000.cpu": 0.45,
-    "three-put1000.rss": 2.2,
+    "three-put1000.rss": 2.0,
     "three-first.throughput": 1.0,
     "three-kubernetes.throughput": 1.3,
     "three-kubernetes.list": 0.9,
     "kubernetes.throughput": 1.3,
-    "kubernetes.list": 0.9,
+    "kubernetes.list": 0.8,
     "kubernetes10.list": 1.0,
     "putbig.cpu": 1.1,
-    "snapshot.save": 1.15,
+    "putbig.throughput": 1.2,
+    "putbig.written": 1.5,
+    "snapshot.save": 1.0,
     "join.time": 0.8,
     "join.p99": 1.0,
 }

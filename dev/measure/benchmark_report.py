@@ -11,7 +11,7 @@ from collections import Counter
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from benchmark_figures import CPU, DEFAULTS, HEADLINES, ROWS, SAME_LOAD, TARGETS, Figure
+from benchmark_figures import CPU, DEFAULTS, HEADLINES, ROWS, SAME_LOAD, TARGETS, WORST_PAUSE, Figure
 from benchmark_rows import PARTS
 from benchmark_sides import UNKNOWN
 from pair import Figures
@@ -87,8 +87,9 @@ def amount(value: float, unit: str) -> str:
 
 
 def median(result: Figures, name: str, side: str) -> float:
-    """Returns 0 for a figure that was not measured, or was too small for its clock."""
-    return float(statistics.median(result["figures"].get(name, {}).get(side, [0])))
+    """Returns 0 for a figure that was not measured, or was too small for its clock. The worst pause is a maximum."""
+    runs = result["figures"].get(name, {}).get(side, [0])
+    return float(max(runs) if name.endswith(WORST_PAUSE.key) else statistics.median(runs))
 
 
 def workload(name: str, setup: Figures) -> str:

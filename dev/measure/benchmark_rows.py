@@ -61,7 +61,7 @@ GROUPS = (
 REQUESTS = {"three-put1000": 60_000, "three-put100": 40_000, "three-put1": 4_000, "three-get1000": 60_000}
 TLS_CONNS = 10  # to each member; with 100, the handshakes at the start of a run decide its p99 latency
 # Runs in addition to --pairs. One election is a small sample, and a long run is a large one.
-MORE_RUNS = {"three-start": 1, "three-kill": 1, "three-first": -1, "three-rolling": -1, "calm": -1}
+MORE_RUNS = {"three-start": 1, "three-kill": 8, "three-first": -1, "three-rolling": -1, "calm": -1}
 NEW = ("three-start", "three-first", "calm", "second")
 WARM = tuple(row for group in GROUPS for row in group.rows)
 LARGE = ("load", "count", "pages", "scattered", "compact", "idle", "expiry", "killed", "stopped")
@@ -396,7 +396,7 @@ def kill_leader(server: Server) -> Figures:
 
     figures = server.load("writes", outage)
     server.relaunch(leader)
-    return figures
+    return figures | {"worst_pause": figures["pause"]}
 
 
 def restart_all(server: Server) -> Figures:
