@@ -23,6 +23,10 @@ final class Attempts {
         this.scheduler = scheduler;
     }
 
+    long nanos() {
+        return scheduler.nanos();
+    }
+
     /** Returns whether a failure says that the only member which can be asked has stopped. */
     boolean isFinalStop(Throwable failure) {
         return embedded && EtcdException.causeOf(failure) instanceof EtcdException known && known.is(EtcdError.STOPPED);

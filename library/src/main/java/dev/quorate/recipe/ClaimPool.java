@@ -54,14 +54,21 @@ public final class ClaimPool {
         return new ClaimPool(spares, stream, prefix);
     }
 
+    boolean reuses() {
+        return spares.isOpen();
+    }
+
     @Nullable
     ClaimLease takeLease() {
         return spares.take(namespace);
     }
 
-    /** Waits for the first deletion of a key after a revision. See {@link SharedWatchStream#watch} for the result. */
-    CompletableFuture<Void> awaitDeletion(Bytes key, long afterRevision) {
-        return stream.watch(KeyRange.single(namespace.concat(key)), afterRevision + 1, response -> true);
+    /**
+     * Waits for the deletion of a key that exists at a revision. See {@link SharedWatchStream#watch} for the result.
+     * The watcher starts at that revision, because older releases of etcd drop a deletion at the compacted one.
+     */
+    CompletableFuture<Void> awaitDeletion(Bytes key, long revision) {
+        return stream.watch(KeyRange.single(namespace.concat(key)), revision, response -> true);
     }
 
     /** Watches the deletions under a prefix after a revision. See {@link SharedWatchStream#watch} for the result. */

@@ -211,6 +211,11 @@ public final class LeaseKeeper implements AutoCloseable {
         return !ended && validUntilNanos - scheduler.nanos() > intervalNanos / 2 * 3;
     }
 
+    /** Returns the time between two renewals. */
+    synchronized long intervalNanos() {
+        return intervalNanos;
+    }
+
     /** Changes the log of the renewals. */
     void reportTo(WorkLog next) {
         log = next;

@@ -15,7 +15,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows one key of a {@link KeyQueue} until it is deleted, and reports when it is first. Thread-safe.
@@ -23,6 +25,9 @@ import java.util.function.Consumer;
  * <p>Near the front, one watcher gets all deletions of the queue in their order. It shows that the keys ahead are gone
  * while the own one exists, so a hand-over needs no request. Further back, a key watches only itself and one key ahead,
  * so that a deletion reaches few clients however many wait.
+ *
+ * <p>A watcher may lag, and misses a restore behind a proxy, after which a reused lease still exists. So a turn after a
+ * long wait is confirmed by a read, and the key is read as often as its lease is renewed.
  */
 final class QueuePlace {
     /** Most keys ahead of a key that is near the front. */
@@ -31,6 +36,9 @@ final class QueuePlace {
     /** Most holds are shorter, and need no watcher. It gets earlier deletions too, and a release notices them. */
     static final long WATCH_DELAY_NANOS = 20_000_000;
 
+    /** Age up to which a read of the own key confirms a turn. */
+    private static final long RECENT_NANOS = 100_000_000;
+
     private final Kv kv;
     private final ClaimPool pool;
     private final Attempts work;
@@ -38,7 +46,8 @@ final class QueuePlace {
     private final Bytes name;
     private final KeyValue own;
     private final Consumer<RangeResponse> onFirst;
-    private volatile boolean first;
+    private final AtomicBoolean first = new AtomicBoolean();
+    private volatile boolean behind;
 
     /**
      * Creates it.
@@ -71,27 +80,50 @@ final class QueuePlace {
                 .build();
     }
 
-    /** Starts from the response to a {@link #request} that ends at the own key. Completes when the place is lost. */
-    CompletableFuture<Void> follow(RangeResponse read) {
-        return watch(read).exceptionallyCompose(failure -> follow());
+    /**
+     * Completes when the place is lost.
+     *
+     * @param read the response to a {@link #request} that ends at the own key; null to send one
+     */
+    CompletableFuture<Void> follow(@Nullable RangeResponse read, long checkNanos) {
+        CompletableFuture<Void> gone = read == null
+                ? work.repeat(this::readAndWatch)
+                : watch(read, false).exceptionallyCompose(failure -> work.repeat(this::readAndWatch));
+        checkAfter(checkNanos, gone);
+        return gone;
     }
 
-    /** Like {@link #follow(RangeResponse)}, with a read of its own. Reads again whenever a watcher ends. */
-    CompletableFuture<Void> follow() {
-        return work.repeat(this::readAndWatch);
+    private void checkAfter(long nanos, CompletableFuture<Void> gone) {
+        var unused = work.after(nanos).thenRun(() -> {
+            checkAfter(nanos, gone);
+            boolean near = !behind && !first.get();
+            RangeRequest request = near ? request(name, own.createRevision()) : RangeRequest.of(own.key());
+            var unusedToo = work.once(() -> kv.range(request), nanos).thenAccept(read -> {
+                if (!endsAtOwnKey(read)) {
+                    gone.complete(null);
+                } else if (near && read.kvs().size() == 1) {
+                    reportFirst(read.header(), read.header().revision());
+                }
+            });
+        });
+    }
+
+    private boolean endsAtOwnKey(RangeResponse read) {
+        return !read.kvs().isEmpty()
+                && read.kvs().get(0).key().equals(own.key())
+                && read.kvs().get(0).createRevision() == own.createRevision();
     }
 
     private CompletableFuture<Void> readAndWatch() {
-        return work.track(kv.range(request(name, own.createRevision()))).thenCompose(this::watch);
+        boolean wasFirst = first.get();
+        return work.track(kv.range(request(name, own.createRevision()))).thenCompose(read -> watch(read, wasFirst));
     }
 
-    private CompletableFuture<Void> watch(RangeResponse read) {
+    private CompletableFuture<Void> watch(RangeResponse read, boolean wasFirst) {
         List<KeyValue> keys = read.kvs();
         long revision = read.header().revision();
-        if (keys.isEmpty()
-                || !keys.get(0).key().equals(own.key())
-                || keys.get(0).createRevision() != own.createRevision()
-                || (first && keys.size() > 1)) { // a restore has brought back an earlier holder
+        behind = keys.size() > AHEAD_MAX + 1;
+        if (!endsAtOwnKey(read) || (wasFirst && keys.size() > 1)) { // a restore may bring back an earlier holder
             return CompletableFuture.completedFuture(null);
         } else if (keys.size() == 1) {
             CompletableFuture<Void> delay = work.after(WATCH_DELAY_NANOS);
@@ -100,23 +132,27 @@ final class QueuePlace {
         }
         List<KeyValue> ahead = keys.subList(1, keys.size());
         ahead.stream().filter(key -> key.lease() == 0).findFirst().ifPresent(this::warnOfKeyWithoutLease);
-        return ahead.size() > AHEAD_MAX
-                ? watchFromBehind(ahead.get(AHEAD_MAX - 1), revision)
-                : watchFront(ahead, read.header());
+        return behind ? watchFromBehind(ahead.get(AHEAD_MAX - 1), revision) : watchFront(ahead, read.header());
     }
 
     private CompletableFuture<Void> watchFront(List<KeyValue> ahead, ResponseHeader header) {
         Set<Bytes> remaining = new HashSet<>(ahead.stream().map(KeyValue::key).toList());
-        return work.track(pool.watchDeletions(KeyQueue.prefix(name), header.revision(), (deleted, revision) -> {
+        long readNanos = work.nanos();
+        AtomicBoolean unconfirmed = new AtomicBoolean();
+        ClaimPool.Listener listener = (deleted, revision) -> {
             if (deleted.contains(own.key())) {
                 return true;
+            } else if (remaining.removeAll(deleted) && remaining.isEmpty()) {
+                if (work.nanos() - readNanos > RECENT_NANOS) {
+                    unconfirmed.set(true);
+                } else {
+                    reportFirst(header, revision);
+                }
             }
-            remaining.removeAll(deleted);
-            if (remaining.isEmpty()) {
-                reportFirst(header, revision);
-            }
-            return false;
-        }));
+            return unconfirmed.get();
+        };
+        return work.track(pool.watchDeletions(KeyQueue.prefix(name), header.revision(), listener))
+                .thenCompose(last -> unconfirmed.get() ? readAndWatch() : CompletableFuture.completedFuture(null));
     }
 
     /** Reads again when the own key is deleted, or the one with which it would come near the front. */
@@ -129,8 +165,7 @@ final class QueuePlace {
     }
 
     private void reportFirst(ResponseHeader header, long revision) {
-        if (!first) {
-            first = true;
+        if (!first.getAndSet(true)) {
             ResponseHeader then =
                     new ResponseHeader(header.clusterId(), header.memberId(), revision, header.raftTerm());
             onFirst.accept(new RangeResponse(then, KeyValues.of(List.of(own)), false, 1));

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class SharedWatchStream {
     private static final long NO_ID = -1;
 
+    /** A remote stream creates one watcher per round trip, also those that are no longer wanted. */
+    private static final int UNANSWERED_MAX = 16;
+
     private record Watcher(Predicate<WatchResponse> isLast, CompletableFuture<Void> ended) {}
 
     private final Watches watches;
@@ -98,6 +101,9 @@ final class SharedWatchStream {
             source.reportResumptions();
             source.create(request);
             drain();
+            if (unanswered.size() >= UNANSWERED_MAX) {
+                retire();
+            }
         }
 
         private void remove(long id) {

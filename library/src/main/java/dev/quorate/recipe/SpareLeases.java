@@ -49,13 +49,13 @@ final class SpareLeases {
         return null;
     }
 
-    synchronized boolean hasRoom() {
-        return !closed && spares.size() < SPARES_MAX;
+    synchronized boolean isOpen() {
+        return !closed;
     }
 
     /** Takes over a lease that has no key and no write in doubt. Returns false if the caller must revoke it. */
     synchronized boolean offer(ClaimLease lease) {
-        if (!hasRoom() || isOld(lease)) {
+        if (closed || spares.size() >= SPARES_MAX || isOld(lease)) {
             return false;
         }
         lease.retire(silent);

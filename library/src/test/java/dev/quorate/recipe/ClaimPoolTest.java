@@ -134,7 +134,18 @@ class ClaimPoolTest {
     }
 
     @Test
-    void aReleaseNoticesADeletionThatNoWatcherHasReported() {
+    void aRefusalBecauseOfEarlierKeysLeadsToANewLease() {
+        holdBriefly("a");
+        store.refuseNext("txn", EtcdError.TOO_MANY_OPS);
+        assertThat(call("b", false).key().lease()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 16})
+    void aReleaseNoticesADeletionThatNoWatcherHasReported(int earlierNames) {
+        for (int name = 0; name < earlierNames; name++) {
+            holdBriefly("m" + name);
+        }
         Claim claim = lock("m");
         store.delete(claim.key().key());
         claim.release();

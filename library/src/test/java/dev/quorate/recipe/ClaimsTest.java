@@ -142,6 +142,29 @@ class ClaimsTest {
     }
 
     @Test
+    void aWaiterDoesNotHoldIfItHasMissedTheDeletionOfItsKey() {
+        Claim first = lock();
+        Claim second = lock();
+        store.silent = true;
+        store.delete(KeyQueue.key(NAME, 2));
+        store.silent = false;
+        store.pass(101);
+        first.release();
+        assertFails(second.acquired(), EtcdError.MUTEX_SESSION_EXPIRED);
+    }
+
+    @Test
+    void readsFindTheDeletionsThatNoWatcherReports() {
+        Claim first = lock();
+        Claim second = lock();
+        store.silent = true;
+        store.delete(first.key().key());
+        store.pass(3400);
+        assertThat(first.lost()).isCompleted();
+        assertThat(second.isHeld()).isTrue();
+    }
+
+    @Test
     void aWaiterDoesNotHoldIfItLearnsLateThatItsKeyWasDeletedBeforeItsTurn() {
         Claim first = lock();
         Runnable answer = store.delayNextAnswer("txn");

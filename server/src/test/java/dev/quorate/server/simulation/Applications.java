@@ -72,6 +72,10 @@ final class Applications {
     private void act(Application app) {
         int which = world.dice(USES_MAX);
         if (which >= app.uses.size()) {
+            if (app.isRemote() && world.dice(4) == 0) {
+                app.channels.forEach(channel -> channel.delayWrites(world.dice(2)));
+                tally.count(Tally.Kind.LATE_WRITE);
+            }
             app.uses.add(newUse(app));
         } else if (world.dice(40) == 0) {
             app.uses.get(which).close();
@@ -82,7 +86,7 @@ final class Applications {
 
     private Use newUse(Application app) {
         return switch (world.dice(10)) {
-            case 0, 1, 2, 3 -> new LockUse(app, holds, "r-lock" + world.dice(2));
+            case 0, 1, 2, 3 -> new LockUse(app, holds, "r-lock" + world.dice(3));
             case 4 -> new LeadUse(app, holds);
             case 5 -> new RegistrationUse(app, holds, Bytes.utf8("r-service/" + ++registered));
             case 6, 7, 8 -> new WatchUse(app, someRange());
@@ -152,6 +156,7 @@ final class Applications {
         for (Application app : running) {
             app.process.pause(0);
             app.channels.forEach(channel -> channel.stall(0, 0));
+            app.channels.forEach(channel -> channel.delayWrites(0));
             app.uses.forEach(Use::onRepair);
         }
         long settled = world.nanos() + FAULT_MILLIS_MAX * 1_000_000L; // keys of lost leases still look like a recovery

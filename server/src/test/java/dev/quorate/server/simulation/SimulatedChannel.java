@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.rpc.KvMethods;
 import dev.quorate.api.rpc.Method;
 import dev.quorate.client.channel.CallOptions;
 import dev.quorate.client.channel.Channel;
@@ -26,6 +27,8 @@ final class SimulatedChannel implements Channel {
     private static final long MILLI = 1_000_000;
     private static final int LATENCY_MILLIS_MAX = 4;
 
+    private static final int LATE_MILLIS_MAX = 3000;
+
     private record Packet(long dueNanos, Runnable arrival) {}
 
     private final ServerWorld world;
@@ -35,6 +38,7 @@ final class SimulatedChannel implements Channel {
     private @Nullable Connection current;
     private long requestsHeldUntilNanos;
     private long responsesHeldUntilNanos;
+    private int lateWritesLeft;
     private boolean closed;
 
     SimulatedChannel(ServerWorld world, ClientProcess client, ServerMember member) {
@@ -47,6 +51,11 @@ final class SimulatedChannel implements Channel {
     void stall(int requestsMillis, int responsesMillis) {
         requestsHeldUntilNanos = world.nanos() + requestsMillis * MILLI;
         responsesHeldUntilNanos = world.nanos() + responsesMillis * MILLI;
+    }
+
+    /** Lets some transactions time out at once, and executes them seconds later, as a member may. Zero ends that. */
+    void delayWrites(int count) {
+        lateWritesLeft = count;
     }
 
     /** Breaks the connection and loses some of its last requests. Returns whether it had calls. */
@@ -133,6 +142,7 @@ final class SimulatedChannel implements Channel {
         final CompletableFuture<Void> established = new CompletableFuture<>();
         final ArrayDeque<Packet> requests = new ArrayDeque<>();
         final Queue<Packet> responses = new ArrayDeque<>();
+        final Queue<Packet> late = new ArrayDeque<>();
         final List<ClientCall> calls = new ArrayList<>();
         final List<ServedCall> served = new ArrayList<>();
         boolean abandoned; // no further message is sent
@@ -174,6 +184,7 @@ final class SimulatedChannel implements Channel {
         boolean deliver() {
             if (server == null || server.isDead()) {
                 requests.clear();
+                late.clear();
                 served.clear();
                 if (!ended && responses.isEmpty()) {
                     toClient(() -> end(new EtcdException(StatusCode.UNAVAILABLE, "connection refused")));
@@ -186,6 +197,7 @@ final class SimulatedChannel implements Channel {
             boolean busy = false;
             if (server != null && server.isUp()) {
                 busy = world.nanos() >= requestsHeldUntilNanos && arrive(requests, server::isUp);
+                busy |= arrive(late, server::isUp);
                 for (int i = 0; i < served.size() && server.isUp(); i++) {
                     busy |= served.get(i).proceed();
                 }
@@ -207,7 +219,7 @@ final class SimulatedChannel implements Channel {
         }
 
         boolean isOver() {
-            return ended && requests.isEmpty() && served.isEmpty();
+            return ended && requests.isEmpty() && late.isEmpty() && served.isEmpty();
         }
     }
 
@@ -252,6 +264,16 @@ final class SimulatedChannel implements Channel {
         }
 
         private void serve(Bytes request) {
+            if (lateWritesLeft > 0 && method.equals(KvMethods.TXN)) {
+                lateWritesLeft--;
+                ServerProcess server = Objects.requireNonNull(connection.server);
+                connection.late.add(new Packet(world.nanos() + world.dice(LATE_MILLIS_MAX) * MILLI, () -> {
+                    var unused =
+                            server.services().kv().txn(KvMethods.TXN.request().decode(request));
+                }));
+                onEnd(EtcdError.TIMEOUT.exception(), false);
+                return;
+            }
             if (served == null) {
                 boolean needsLeader = options.metadata().containsKey("hasleader");
                 served = new ServedCall(Objects.requireNonNull(connection.server), method, needsLeader, this);

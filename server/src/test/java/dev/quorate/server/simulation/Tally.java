@@ -17,6 +17,7 @@ final class Tally {
         CLIENT_CRASH,
         CONNECTION_STALL,
         CONNECTION_RESET,
+        LATE_WRITE,
         EMBEDDED_RESTART,
         EVICTION,
         REMOTE_HOLD,
