@@ -52,7 +52,10 @@ def java(heap: str, *arguments: object) -> list[str]:
     program = Path(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
     path = f"{BENCH / 'classes'}:{(BENCH / 'classpath').read_text()}"
     main = "dev.quorate.bench.application.ApplicationLoad"
-    return [str(word) for word in (program, f"-Xmx{heap}", "-Dslf4j.internal.verbosity=ERROR", "-cp", path, main, *arguments)]
+    return [
+        str(word)
+        for word in (program, f"-Xmx{heap}", "-Dslf4j.internal.verbosity=ERROR", "-cp", path, main, *arguments)
+    ]
 
 
 class Application:
@@ -161,8 +164,8 @@ def main() -> int:
     add = parser.add_argument
     add("--systems", nargs="+", choices=SYSTEMS, default=list(SYSTEMS))
     add("--setups", nargs="+", choices=SETUPS, default=list(SETUPS))
-    add("--runs", type=int, choices=range(1, 10), default=2, metavar="N", help="of each row, 1 to 9 (%(default)s)")
-    add("--warm-up", type=int, default=10, metavar="ROUNDS", help="0 leaves out the warm rows (%(default)s)")
+    add("--runs", type=int, choices=range(1, 10), default=1, metavar="N", help="of each row, 1 to 9 (%(default)s)")
+    add("--warm-up", type=int, default=6, metavar="ROUNDS", help="0 leaves out the warm rows (%(default)s)")
     add("--built", action="store_true", help="measure what the last build has left, and build nothing")
     add("--dir", type=Path, help="holds the data meanwhile; must be on a disk (the temporary directory)")
     add("--base-port", type=int, default=24790, metavar="PORT", help="the first of 30 ports on loopback (%(default)s)")
