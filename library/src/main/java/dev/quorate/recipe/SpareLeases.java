@@ -7,9 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
@@ -25,7 +23,7 @@ final class SpareLeases {
     private final long idleNanos;
     private final WorkLog silent;
     private final Deque<ClaimLease> spares = new ArrayDeque<>(); // guarded by this, like the fields below
-    private final Set<CompletableFuture<?>> revocations = new LinkedHashSet<>();
+    private final List<CompletableFuture<?>> revocations = new ArrayList<>();
     private @Nullable Future<?> timer;
     private boolean closed;
 
@@ -89,14 +87,10 @@ final class SpareLeases {
                     .thenCompose(leases::revoke)
                     .handle((done, failure) -> true);
             synchronized (this) {
+                revocations.removeIf(CompletableFuture::isDone);
                 revocations.add(revoked);
             }
-            var unused = revoked.thenRun(() -> forget(revoked));
         }
-    }
-
-    private synchronized void forget(CompletableFuture<?> revoked) {
-        revocations.remove(revoked);
     }
 
     /** Revokes all leases and takes no more. The result completes when each revocation has ended. */

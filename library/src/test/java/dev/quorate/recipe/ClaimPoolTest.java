@@ -45,7 +45,7 @@ class ClaimPoolTest {
     void holdsOfAnyLengthShareOneLeaseAndOneStream() {
         for (int hold = 0; hold < 100; hold++) {
             Claim claim = lock("m" + hold % 5);
-            store.pass(hold * 100);
+            store.pass(hold * 100L);
             assertThat(claim.key().lease()).isEqualTo(1);
             assertThat(claim.release()).isTrue();
             assertThat(store.keys).isEmpty();

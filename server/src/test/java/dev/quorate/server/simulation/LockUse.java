@@ -70,7 +70,7 @@ final class LockUse implements Use {
         boolean timely = claim.release();
         if (acquired) {
             app.require(
-                    timely == held && claim.lost().isDone() == !held || holds.isEvicted(claim.key()),
+                    (timely == held && claim.lost().isDone() == !held) || holds.isEvicted(claim.key()),
                     "a holder learns of a loss, and of no other end",
                     held,
                     timely);
