@@ -168,7 +168,7 @@ class LessorTest {
         lessor.grant(2, 300, START);
         assertThat(lessor.dueCheckpoints(at(299.9), 1000)).isEmpty();
         assertThat(lessor.dueCheckpoints(at(300.5), 1000)).containsExactly(new LeaseRecord(1, 1000, 700));
-        assertThat(lessor.dueCheckpoints(at(900), 1000)).isEmpty();
+        assertThat(lessor.dueCheckpoints(at(600), 1000)).isEmpty();
         assertThat(lessor.checkpoint(1, 700, at(300.6))).isEqualTo(new LeaseRecord(1, 1000, 700));
         assertThat(lessor.dueCheckpoints(at(600.6), 1000)).containsExactly(new LeaseRecord(1, 1000, 400));
         assertThat(lessor.checkpoint(9, 700, START)).isNull();

@@ -32,7 +32,6 @@ import dev.quorate.server.runtime.MemberSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -79,20 +78,12 @@ public record MemberState(
     /** This many tokens need about 15 MB. */
     private static final int SIMPLE_TOKENS_MAX = 100_000;
 
-    private static final long CHECKPOINT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(5);
-
     /** Restores the state from storage. */
     public static MemberState restore(
             StorageEngine engine, @Nullable IndexFile indexFile, MemberSettings settings, Environment environment) {
         LeaseSettings leases = LeaseSettings.of(LeaseSettings.minTtlSeconds(settings.electionMillis()));
-        Lessor lessor = new Lessor(
-                new LeaseSettings(
-                        leases.minTtlSeconds(),
-                        settings.leases().checkpoint() ? CHECKPOINT_INTERVAL_NANOS : 0,
-                        leases.retryNanos(),
-                        leases.expiriesPerSecondMax()),
-                environment.metrics(),
-                environment.clock().monotonicNanos());
+        Lessor lessor =
+                new Lessor(leases, environment.metrics(), environment.clock().monotonicNanos());
         lessor.restore(storedLeases(engine));
         SavedIndex saved = indexFile == null ? null : new SavedIndex(engine, lessor, indexFile);
         MvccStore store = saved == null ? MvccStore.open(engine, lessor) : saved.store();

@@ -21,6 +21,7 @@ import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.runtime.StartWaits;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -273,13 +274,22 @@ public final class RunningMember implements AutoCloseable {
         }
     }
 
+    /** Lets TTLs pass although this member restarts with its application, and returns this member. */
+    @API(status = API.Status.INTERNAL)
+    public RunningMember saveLeasesByDefault() {
+        var unused = lifecycle
+                .ready()
+                .thenRun(() -> Objects.requireNonNull(lifecycle.member()).saveLeasesByDefault());
+        return this;
+    }
+
     private void closeParts() {
         synchronized (closing) {
             Member running = lifecycle.member();
             if (running != null) {
                 // The timer that ends a transfer may itself have failed.
                 running.handOver()
-                        .completeOnTimeout(null, 2 * electionMillis, TimeUnit.MILLISECONDS)
+                        .completeOnTimeout(null, 3 * electionMillis, TimeUnit.MILLISECONDS)
                         .join();
             }
             startup.clients().drain();
