@@ -11,7 +11,7 @@ set QUORATE_ARGUMENTS=%*
   -Djdk.console=java.base -Djdk.lang.Process.allowAmbiguousCommands=false ^
   -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=ERROR ^
   -Dquorate.version=${build.version} "-Dquorate.rocksdb.library=%QUORATE_LIB%\rocksdb" %QUORATE_JAVA_OPTS% ^
-  -cp "%QUORATE_LIB%\*;%QUORATE_LIB%\rocksdb" dev.quorate.ctl.Main
+  -cp "%QUORATE_LIB%\*;%QUORATE_LIB%\rocksdb;%QUORATE_LIB%\ext\*" dev.quorate.ctl.Main
 exit /b %ERRORLEVEL%
 
 rem Outside a subroutine, cmd.exe gives the current folder if this file was called in quotes through the PATH.

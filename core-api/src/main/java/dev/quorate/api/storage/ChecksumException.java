@@ -7,10 +7,10 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cause of a failure that proves a local file corrupt. A missing file, a permission error, a full disk and an unknown
- * format never have this cause.
+ * Cause of a failure that proves a local file corrupt. A missing or truncated file, a permission error, a full disk and
+ * an unknown format never have this cause.
  */
-@API(status = API.Status.INTERNAL)
+@API(status = API.Status.EXPERIMENTAL)
 public final class ChecksumException extends IOException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  * are served from it.
  *
  * <p>One thread writes. Any number of threads read concurrently without waiting for the writer. Interrupting a thread
- * neither fails its read nor damages files.
+ * neither fails its call nor damages files, and the thread stays interrupted.
  *
  * <p><b>Order.</b> {@link #write} is atomic. Batches become visible in the order of the calls. Once {@code write} has
  * returned, the batch is visible to {@link #get}, {@link #read} and to all snapshots and cursors created afterwards.
@@ -26,7 +26,14 @@ import org.apiguardian.api.API;
  *
  * <p><b>Errors.</b> Disk and file errors are reported as {@link StorageException}. After a failed {@code write} or
  * {@code flush} the engine rejects all writes, and the member must stop. A closed engine throws
- * {@link IllegalStateException}.
+ * {@link IllegalStateException}, and so do its snapshots and cursors, except from {@code close}.
+ *
+ * <p><b>Corruption.</b> An engine never returns a row that has changed on disk. It fails when it opens the store or
+ * reads the row, with a {@link ChecksumException} among the causes. The message says what is wrong in plain words,
+ * without the name of an exception.
+ *
+ * <p><b>Space.</b> A member keeps adding and deleting rows, and may never call {@link #compact}. So the engine reuses
+ * or releases the space of deleted rows by itself: its files must not grow while the live rows do not.
  *
  * <pre>{@code
  * batch.put(KEY, revision, record).put(META, CONSISTENT_INDEX, index);
@@ -40,7 +47,9 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
      * Applies a batch atomically. Must be called by one thread at a time.
      *
      * @param batch changes; the engine does not keep the object
-     * @param mark number of the batch, at least that of the previous one
+     * @param mark number of the batch, at least that of the previous one. An empty batch changes the mark too
+     * @throws IllegalArgumentException if the mark is lower, or the engine was opened without one of the buckets;
+     *     nothing is changed, and later writes work
      * @throws StorageException if the storage fails
      */
     void write(WriteBatch batch, long mark);
@@ -126,24 +135,29 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
     StorageSnapshot snapshot();
 
     /**
-     * Copies the current state to a directory from which an engine of the same kind can be opened.
+     * Copies the current state to a directory from which an engine of the same kind can be opened. Optional, since
+     * Quorate does not call it.
      *
-     * @param target directory that does not exist yet
+     * @param target directory that does not exist yet; only its owner may get access
      * @throws StorageException if the storage fails
+     * @throws UnsupportedOperationException by default
      */
-    void checkpoint(Path target);
+    default void checkpoint(Path target) {
+        throw new UnsupportedOperationException("this storage engine does not copy its files");
+    }
 
     /**
-     * Returns the approximate size of the live rows. Cheap. Decreases when rows are deleted. May be too high before the
-     * first {@link #flush}.
+     * Returns the size of the live rows, between 0.9 and 1.75 times their length unless they are compressed. Cheap.
+     * Decreases when rows are deleted. May be too high before the first {@link #flush}.
      *
      * @return size in bytes, at most {@link #sizeOnDisk()}
      */
     long sizeInUse();
 
     /**
-     * Returns the approximate size of the store, including data that is not written to disk yet. Cheap. An empty store
-     * counts less than 52 KiB, even if the engine has preallocated more.
+     * Returns the approximate size of the store, including data that is not written to disk yet. Cheap. For new rows
+     * that cannot be compressed, it is one to three times their length. An empty store counts less than 52 KiB, even if
+     * the engine has preallocated more.
      *
      * @return size in bytes
      */
@@ -169,15 +183,16 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
     }
 
     /**
-     * Releases the space of deleted rows. May take long; reads and writes continue.
+     * Releases the space of deleted rows, so that {@link #sizeOnDisk} no longer counts them. May take long; reads and
+     * writes continue.
      *
      * @throws StorageException if the storage fails
      */
     void compact();
 
     /**
-     * Flushes and closes the store. Concurrent reads and writes either complete first or fail with
-     * {@link IllegalStateException}.
+     * Flushes and closes the store; further calls do nothing. Concurrent reads and writes either complete first or fail
+     * with {@link IllegalStateException}.
      */
     @Override
     void close();

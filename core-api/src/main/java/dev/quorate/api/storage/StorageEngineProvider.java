@@ -29,10 +29,15 @@ public interface StorageEngineProvider {
     /**
      * Opens the store in a directory, or creates an empty one.
      *
+     * <p>An open store is locked against this process and all others. The message of a refusal contains the words "in
+     * use", and the refusal leaves the lock in place. Only the owner of the files may have access to them: the engine
+     * restricts either the directory or each file.
+     *
      * @param directory existing directory; the engine owns all files in it
      * @param buckets all buckets that will be used
-     * @throws StorageException if the files are damaged, locked, or of another engine. The message names the file and
-     *     the reason; nothing is changed
+     * @throws StorageException if the files are damaged, truncated before their durable end, locked, or of another
+     *     engine. The message has the path and the reason. Nothing is changed, apart from a file named {@code LOCK} and
+     *     files whose names begin with {@code LOG}
      */
     StorageEngine open(Path directory, List<Bucket> buckets);
 
@@ -72,11 +77,12 @@ public interface StorageEngineProvider {
 
     /**
      * Opens an existing store for reading only. No file is created, changed or removed, even if the store was not
-     * closed cleanly. The engine's {@code write} and {@code compact} throw {@link IllegalStateException}.
+     * closed cleanly. The engine's {@code write} and {@code compact} throw {@link IllegalStateException}, and its
+     * {@code flush} does nothing. A reader and a writer exclude each other, as two writers do.
      *
      * <p>The default calls {@link #open(Path, List)}, so an engine without a read-only mode may change its files.
      *
-     * @param buckets all buckets that will be read
+     * @param buckets all buckets that will be read; one that the store lacks is empty
      * @return the store, with the rows that {@link #open(Path, List)} would find
      * @throws StorageException if there is no store, or if its files are damaged, locked, or of another engine
      */

@@ -29,8 +29,8 @@ public interface StorageReader {
      * @param keyOffset index of the first byte of the key
      * @param keyLength length of the key in bytes
      * @param intoOffset index at which the value starts
-     * @return length of the value in bytes; -1 if the row does not exist. If the value does not fit, the content of
-     *     {@code into} is undefined and the caller must retry with a larger array
+     * @return length of the value in bytes, after which the array is unchanged; -1 if the row does not exist. If the
+     *     value does not fit, the content of {@code into} is undefined and the caller must retry with a larger array
      * @throws StorageException if the storage fails
      */
     int read(Bucket bucket, byte[] key, int keyOffset, int keyLength, byte[] into, int intoOffset);
@@ -52,7 +52,7 @@ public interface StorageReader {
      * Returns a cursor over a range of rows. Keys are ordered as unsigned bytes.
      *
      * @param from first key, inclusive; empty for the start of the bucket
-     * @param to last key, exclusive; null for the end of the bucket
+     * @param to last key, exclusive; null for the end of the bucket. The range is empty unless it is above {@code from}
      * @param reverse whether to iterate in descending order
      * @return a cursor before the first row; the caller must close it
      * @throws StorageException if the storage fails
@@ -64,7 +64,7 @@ public interface StorageReader {
         /**
          * Moves to the next row.
          *
-         * @return false if there are no more rows
+         * @return false if there are no more rows, also in later calls
          */
         boolean next();
 

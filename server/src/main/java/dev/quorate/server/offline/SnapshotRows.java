@@ -7,7 +7,6 @@ import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
-import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -84,11 +83,6 @@ final class SnapshotRows implements StorageEngine {
 
     @Override
     public StorageSnapshot snapshot() {
-        throw onlyScans();
-    }
-
-    @Override
-    public void checkpoint(Path target) {
         throw onlyScans();
     }
 

@@ -30,4 +30,9 @@ final class BboltEngineTest extends DurableStorageEngineContract {
     protected List<Path> vitalFiles() {
         return List.of(directory().resolve(BboltEngine.FILE));
     }
+
+    @Override
+    protected boolean keepsStamps() {
+        return true;
+    }
 }

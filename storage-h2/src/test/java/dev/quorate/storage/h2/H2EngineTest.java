@@ -53,4 +53,9 @@ final class H2EngineTest extends DurableStorageEngineContract {
         Files.write(file, whole);
         engine = open();
     }
+
+    @Override
+    protected boolean keepsStamps() {
+        return true;
+    }
 }

@@ -45,4 +45,9 @@ final class RocksEngineTest extends DurableStorageEngineContract {
                     .toList();
         }
     }
+
+    @Override
+    protected boolean keepsStamps() {
+        return true;
+    }
 }

@@ -117,9 +117,11 @@ class LauncherTest {
         Files.createDirectories(work.resolve("home/compat"));
         Files.copy(Path.of("../dist/src/main/launch/quoratectl"), work.resolve("home/compat/etcdutl"));
         Files.writeString(work.resolve("home/lib/class-path-ctl"), "c.jar\n");
+        Path added = Files.createFile(
+                Files.createDirectories(work.resolve("home/lib/ext")).resolve("engine.jar"));
         java("some", "JAVA_VERSION=\"17\"\n", "for word; do echo \"<$word>\"; done; echo $LC_ALL");
         assertThat(start("compat/etcdutl", "some", "some").lines())
-                .contains("<-Dquorate.program=etcdutl>", "<" + work.resolve("home/lib/c.jar") + ">")
+                .contains("<-Dquorate.program=etcdutl>", "<" + work.resolve("home/lib/c.jar") + ":" + added + ">")
                 .endsWith("<dev.quorate.ctl.Main>", "<--name=a b>", "C.UTF-8");
     }
 

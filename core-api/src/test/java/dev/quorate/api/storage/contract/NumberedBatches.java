@@ -9,6 +9,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.WriteBatch;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -135,5 +136,15 @@ public final class NumberedBatches {
             }
         }
         assertThat(found).as("rows of %s", bucket.name()).isEqualTo(List.copyOf(expected.entrySet()));
+    }
+
+    /** Writes a checkpoint, and returns false if the engine lacks that optional method. */
+    static boolean checkpoint(StorageEngine engine, Path target) {
+        try {
+            engine.checkpoint(target);
+            return true;
+        } catch (UnsupportedOperationException e) {
+            return false;
+        }
     }
 }

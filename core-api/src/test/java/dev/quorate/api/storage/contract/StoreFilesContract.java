@@ -93,15 +93,17 @@ public abstract class StoreFilesContract {
                     assertThatThrownBy(() -> BATCHES.write(engine, 101, 101)).isInstanceOf(IllegalStateException.class);
                     assertThatThrownBy(engine::compact).isInstanceOf(IllegalStateException.class);
                     engine.flush();
-                    engine.checkpoint(temporary.resolve("copy"));
+                    NumberedBatches.checkpoint(engine, temporary.resolve("copy"));
                     return BATCHES.check(engine);
                 }
             });
         } finally {
             files(directory).forEach(file -> file.toFile().setWritable(true));
         }
-        try (StorageEngine copy = provider().openReadOnly(temporary.resolve("copy"), more)) {
-            assertThat(BATCHES.check(copy)).isEqualTo(100);
+        if (Files.exists(temporary.resolve("copy"))) {
+            try (StorageEngine copy = provider().openReadOnly(temporary.resolve("copy"), more)) {
+                assertThat(BATCHES.check(copy)).isEqualTo(100);
+            }
         }
     }
 
@@ -157,7 +159,7 @@ public abstract class StoreFilesContract {
             BATCHES.write(engine, 1, 10);
             assertInUse(this::open);
             assertInUse(this::openReadOnly);
-            engine.checkpoint(temporary.resolve("copy"));
+            NumberedBatches.checkpoint(engine, temporary.resolve("copy"));
             Process writer = Conditions.killedAfterLimit(writer().start());
             try {
                 assertThat(writer.getInputStream().read())
@@ -179,9 +181,9 @@ public abstract class StoreFilesContract {
         try (StorageEngine engine = open()) {
             BATCHES.write(engine, 1, 10);
             engine.compact();
-            engine.checkpoint(copy);
+            NumberedBatches.checkpoint(engine, copy);
         }
-        assertThat(isPrivate(copy)).isTrue();
+        assertThat(Files.notExists(copy) || isPrivate(copy)).isTrue();
         for (Path file : files(directory)) {
             assertThat(Files.isDirectory(file) || isPrivate(directory) || isPrivate(file))
                     .as("%s is private", file)
@@ -196,7 +198,7 @@ public abstract class StoreFilesContract {
             BATCHES.write(engine, 1, 10);
             engine.flush();
             engine.compact();
-            engine.checkpoint(temporary.resolve("copy"));
+            NumberedBatches.checkpoint(engine, temporary.resolve("copy"));
             BATCHES.write(engine, 11, 20);
             engine.flush();
             assertThat(engine.durableMark()).isEqualTo(20);

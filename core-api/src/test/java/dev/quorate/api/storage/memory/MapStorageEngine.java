@@ -7,7 +7,6 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
-import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Engine in memory. Its maps keep every version of a row under the number of the batch that wrote it, so a snapshot
- * consists only of such a number. Does not support {@link #checkpoint}.
+ * consists only of such a number.
  */
 public final class MapStorageEngine implements StorageEngine {
     private final ConcurrentMap<Bucket, ConcurrentNavigableMap<Bytes, Versions>> buckets = new ConcurrentHashMap<>();
@@ -145,11 +144,6 @@ public final class MapStorageEngine implements StorageEngine {
     @Override
     public long durableMark() {
         return state.mark();
-    }
-
-    @Override
-    public void checkpoint(Path target) {
-        throw new UnsupportedOperationException("engine has no files");
     }
 
     @Override
