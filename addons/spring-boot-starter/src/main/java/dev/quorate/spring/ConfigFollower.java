@@ -2,9 +2,10 @@
 package dev.quorate.spring;
 
 import dev.quorate.Quorate;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -39,10 +40,9 @@ final class ConfigFollower implements SmartLifecycle {
     // Only the thread uses the fields below.
     private final Set<ConfigPrefix> failing = new HashSet<>();
     private final @Nullable ConfigBeans beans;
-    private final Set<String> held = new HashSet<>(); // the properties of rejected changes, until all of them apply
-    private ConfigSources seen; // differs from the applied state after a rejection
+    private Map<Long, String> held = Map.of(); // the rejected transactions by revision, with what was logged
     private long waited; // seconds since the last write
-    private int backoffMax; // of the last rejection
+    private int backoffMax; // the shortest of the rejections that are retried; 0 without one
 
     ConfigFollower(
             ConfigurableApplicationContext context,
@@ -55,7 +55,6 @@ final class ConfigFollower implements SmartLifecycle {
         this.prefixes = prefixes;
         this.changes = changes;
         this.sources = sources;
-        this.seen = sources.current.sources();
         this.beans = CLOUD ? new ConfigBeans(context, sources) : null;
         prefixes.stream().filter(prefix -> !prefix.isOpen()).forEach(failing::add);
         thread.setDaemon(true);
@@ -97,7 +96,7 @@ final class ConfigFollower implements SmartLifecycle {
             }
             changes.drainPermits();
             prefixes.forEach(this::read);
-            guarded("The configuration could not be updated", () -> apply(written));
+            guarded("The configuration could not be updated", () -> update(written));
         }
     }
 
@@ -107,7 +106,7 @@ final class ConfigFollower implements SmartLifecycle {
         }
         try {
             prefix.follow(store, changes::release);
-            prefix.read(context.getEnvironment(), problem -> LOG.error(REFUSED + problem));
+            prefix.read(context.getEnvironment());
             if (failing.remove(prefix)) {
                 LOG.info("The configuration follows " + prefix.prefix + " now");
             }
@@ -119,45 +118,56 @@ final class ConfigFollower implements SmartLifecycle {
         }
     }
 
-    private void apply(boolean written) {
+    private void update(boolean written) {
         if (!running) {
             return;
         }
-        ConfigSources next = ConfigSources.of(prefixes, context.getEnvironment());
-        Set<String> fresh = next.difference(seen);
-        boolean laterChange = !held.containsAll(seen.difference(sources.current.sources()));
-        seen = next;
-        waited = written || !fresh.isEmpty() ? 0 : waited + 1;
+        Set<Long> pending = new HashSet<>();
+        prefixes.forEach(prefix -> pending.addAll(prefix.pendingRevisions()));
+        waited = written || !held.keySet().equals(pending) ? 0 : waited + 1;
         if (waited == 0 || (backoffMax > 0 && (Long.bitCount(waited) == 1 || waited % backoffMax == 0))) {
-            try {
-                change(next);
-                if (!held.isEmpty()) {
-                    LOG.info("The configuration matches the store again");
-                }
-                held.clear();
-                if (beans != null) {
-                    beans.recovered();
-                }
-                return;
-            } catch (ConfigRejection e) {
-                if (!fresh.isEmpty() || backoffMax != e.backoffMax) {
-                    LOG.error(REFUSED + e.getMessage() + ". Correct or delete the value in the store"
-                            + (e.backoffMax > 0 ? ", or wait for a retry" : ", or write it again to retry"));
-                }
-                backoffMax = e.backoffMax;
-                if (held.isEmpty() || !Collections.disjoint(held, fresh)) {
-                    held.addAll(fresh);
-                }
-            }
+            report(new ConfigRound(pending, this::apply).run());
         }
-        if (laterChange) { // has waited one round, in which a correction could have made the whole state valid
-            try {
-                change(next.keeping(held, sources.current.sources()));
-            } catch (ConfigRejection e) {
-                held.addAll(next.difference(sources.current.sources()));
-                LOG.error(REFUSED + e.getMessage() + ". This change now waits for the one that was rejected earlier");
+    }
+
+    private void apply(Set<Long> revisions) {
+        prefixes.forEach(prefix -> prefix.problems(revisions::contains, (key, problem) -> {
+            throw ConfigRejection.byKey(problem);
+        }));
+        change(ConfigSources.of(prefixes, context.getEnvironment(), revisions::contains));
+        prefixes.forEach(prefix -> prefix.accept(revisions::contains));
+    }
+
+    private void report(Map<Long, ConfigRejection> rejections) {
+        Map<Long, String> lines = new HashMap<>();
+        rejections.forEach((revision, rejection) -> {
+            Set<String> names = ConfigSources.of(prefixes, context.getEnvironment(), revision::equals)
+                    .difference(sources.current.sources());
+            String line =
+                    REFUSED + rejection.getMessage() + ". Held back: " + oneLine(names) + " of revision " + revision
+                            + ". Correct or delete the value in the store"
+                            + (rejection.backoffMax > 0 ? ", or wait for a retry" : ", or write it again to retry");
+            lines.put(revision, line);
+            if (!line.equals(held.get(revision))) {
+                LOG.error(line);
             }
+        });
+        if (lines.isEmpty() && !held.isEmpty()) {
+            LOG.info("The configuration matches the store again");
         }
+        if (lines.isEmpty() && beans != null) {
+            beans.recovered();
+        }
+        held = lines;
+        backoffMax = rejections.values().stream()
+                .mapToInt(rejection -> rejection.backoffMax)
+                .filter(seconds -> seconds > 0)
+                .min()
+                .orElse(0);
+    }
+
+    private static String oneLine(Set<String> names) {
+        return names.toString().replaceAll("\\p{Cntrl}", "?");
     }
 
     /** Applies a state completely, or throws {@link ConfigRejection} and keeps the current one. */
@@ -178,7 +188,7 @@ final class ConfigFollower implements SmartLifecycle {
         } else {
             beans.change(state, waited > 0);
         }
-        LOG.info("The configuration has changed: " + names.toString().replaceAll("\\p{Cntrl}", "?"));
+        LOG.info("The configuration has changed: " + oneLine(names));
         if (beans != null) {
             beans.publish(names);
         }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.spring;
 
+import dev.quorate.Change;
 import dev.quorate.Entry;
 import dev.quorate.Quorate;
 import dev.quorate.QuorateException;
@@ -17,15 +18,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 
-/** The properties under one prefix, or in one document, with the last good value of each key. Not thread-safe. */
+/** The properties under one prefix, or in one document, as they are stored and as they are applied. Not thread-safe. */
 final class ConfigPrefix {
     private static final String PROFILE_DOCUMENT = "application-";
 
@@ -35,11 +37,19 @@ final class ConfigPrefix {
     private boolean denied;
     private @Nullable View view;
     private volatile @Nullable String end; // why the view has ended
+    private View.@Nullable Snapshot snapshot; // of the last update; guarded by this, like the next field
+    private final Map<String, Long> deletions = new HashMap<>(); // revisions by key
     private Map<String, Parsed> keys = Map.of();
+    private Map<String, Parsed> applied = Map.of();
+    private Map<String, Long> pending =
+            new HashMap<>(); // the keys that differ between those two, with their last revision
     private final Set<Entry> skipped = new HashSet<>(); // with their revisions, so a new write takes effect
 
-    /** The latest bytes of a key, and the last properties that it had; these are older if the bytes are not valid. */
-    private record Parsed(Bytes bytes, List<MapPropertySource> sources) {}
+    /** The bytes of a key, and its properties or else why it has none. */
+    private record Parsed(
+            Bytes bytes,
+            List<MapPropertySource> sources,
+            @Nullable String problem) {}
 
     private ConfigPrefix(ConfigLocations.Place place, String prefix, boolean ofDefaultProfile) {
         this.ofDefaultProfile = ofDefaultProfile;
@@ -85,7 +95,12 @@ final class ConfigPrefix {
                 }
                 throw e;
             }
-            View opened = store.view(prefix, changes -> changed.run());
+            forget();
+            View opened = store.follow(prefix, update -> {
+                record(update);
+                changed.run();
+            });
+            startWith(opened.snapshot());
             var unused = opened.ended().whenComplete((closed, failure) -> {
                 Throwable cause = failure == null ? null : failure.getCause();
                 end = Objects.requireNonNullElse(
@@ -102,9 +117,24 @@ final class ConfigPrefix {
         }
     }
 
+    private synchronized void forget() {
+        snapshot = null;
+    }
+
+    private synchronized void startWith(View.Snapshot first) {
+        snapshot = snapshot == null ? first : snapshot;
+    }
+
+    private synchronized void record(View.Update update) {
+        snapshot = update.snapshot();
+        update.changes().stream()
+                .filter(Change::deleted)
+                .forEach(change -> deletions.put(change.key(), change.revision()));
+    }
+
     /** Returns the keys that apply to the environment, without the skipped values. */
-    List<Entry> entries(Environment environment) {
-        return (view == null ? Stream.<Entry>empty() : view.snapshot().entries().stream())
+    synchronized List<Entry> entries(Environment environment) {
+        return (view == null || snapshot == null ? Stream.<Entry>empty() : snapshot.entries().stream())
                 .filter(entry -> prefix.endsWith("/") ? !entry.key().endsWith("/") : prefix.equals(entry.key()))
                 .filter(entry -> rank(entry.key(), environment) >= 0 && !skipped.contains(entry))
                 .toList();
@@ -115,32 +145,66 @@ final class ConfigPrefix {
         skipped.add(entry);
     }
 
-    /** Takes over the state of the view, and reports each new value that is not valid. */
-    void read(Environment environment, Consumer<String> problems) {
-        readKeys(environment, (key, problem) -> problems.accept(problem));
-    }
-
-    /** Like {@link #read}, but reports the key before each problem. */
-    void readKeys(Environment environment, BiConsumer<String, String> problems) {
+    /** Takes over the state of the view. */
+    synchronized void read(Environment environment) {
         if (view == null) {
             return;
         }
+        deletions.keySet().retainAll(applied.keySet());
         Map<String, Parsed> next = new HashMap<>();
+        Map<String, Long> revisions = new HashMap<>();
+        applied.keySet().forEach(key -> revisions.put(key, deletions.getOrDefault(key, 0L)));
         for (Entry entry : entries(environment)) {
-            String key = entry.key();
-            Parsed parsed = keys.get(key);
-            if (parsed == null || !parsed.bytes.equals(entry.bytes())) {
-                List<MapPropertySource> sources = parsed == null ? List.of() : parsed.sources;
-                try {
-                    sources = parse(key, entry.bytes().toArray(), environment);
-                } catch (IllegalArgumentException e) {
-                    problems.accept(key, "the key " + key.replaceAll("\\p{Cntrl}", "?") + " " + e.getMessage());
-                }
-                parsed = new Parsed(entry.bytes(), sources);
-            }
-            next.put(key, parsed);
+            Parsed known = Stream.of(applied.get(entry.key()), keys.get(entry.key()))
+                    .filter(parsed -> parsed != null && parsed.bytes.equals(entry.bytes()))
+                    .findFirst()
+                    .orElseGet(() -> parse(entry, environment));
+            next.put(entry.key(), known);
+            revisions.put(entry.key(), entry.revision());
         }
+        revisions.keySet().removeIf(key -> Objects.equals(next.get(key), applied.get(key)));
         keys = next;
+        pending = revisions;
+    }
+
+    /** Returns the revisions of the writes that are not applied. */
+    Set<Long> pendingRevisions() {
+        return Set.copyOf(pending.values());
+    }
+
+    /** Reports each key of some pending revisions that cannot be parsed, and why. */
+    void problems(LongPredicate revisions, BiConsumer<String, String> problems) {
+        new TreeMap<>(pending).forEach((key, revision) -> {
+            Parsed parsed = keys.get(key);
+            if (revisions.test(revision) && parsed != null && parsed.problem != null) {
+                problems.accept(key, parsed.problem);
+            }
+        });
+    }
+
+    /** Counts the writes of some revisions as applied. */
+    void accept(LongPredicate revisions) {
+        applied = with(revisions);
+        pending.values().removeIf(revisions::test);
+    }
+
+    private Map<String, Parsed> with(LongPredicate revisions) {
+        Map<String, Parsed> state = new HashMap<>(applied);
+        pending.forEach((key, revision) -> {
+            if (revisions.test(revision)) {
+                state.compute(key, (same, former) -> keys.get(key));
+            }
+        });
+        return state;
+    }
+
+    private Parsed parse(Entry entry, Environment environment) {
+        try {
+            return new Parsed(entry.bytes(), parse(entry.key(), entry.bytes().toArray(), environment), null);
+        } catch (IllegalArgumentException e) {
+            String key = entry.key().replaceAll("\\p{Cntrl}", "?");
+            return new Parsed(entry.bytes(), List.of(), "the key " + key + " " + e.getMessage());
+        }
     }
 
     private List<MapPropertySource> parse(String key, byte[] bytes, Environment environment) {
@@ -171,11 +235,14 @@ final class ConfigPrefix {
         return keys.isEmpty() && skipped.isEmpty();
     }
 
-    /** Returns the documents and then the single values. They stay apart, so that a list replaces a whole list. */
-    List<MapPropertySource> sources(Environment environment) {
+    /**
+     * Returns the applied state with the pending writes of some revisions: the documents and then the single values.
+     * They stay apart, so that a list replaces a whole list.
+     */
+    List<MapPropertySource> sources(Environment environment, LongPredicate revisions) {
         List<MapPropertySource> sources = new ArrayList<>();
         Map<String, Object> values = new LinkedHashMap<>();
-        keys.entrySet().stream()
+        with(revisions).entrySet().stream()
                 .sorted(Comparator.comparing((Map.Entry<String, Parsed> key) -> rank(key.getKey(), environment))
                         .thenComparing(Map.Entry::getKey))
                 .forEach(key -> {

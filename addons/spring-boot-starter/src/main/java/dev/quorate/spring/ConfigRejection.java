@@ -24,6 +24,10 @@ final class ConfigRejection extends RuntimeException {
         this.backoffMax = backoffMax;
     }
 
+    static ConfigRejection byKey(String problem) {
+        return new ConfigRejection(problem, 0);
+    }
+
     static ConfigRejection byProcessor(Throwable failure) {
         return new ConfigRejection("a post-processor has failed: " + text(failure), PROCESSOR_BACKOFF_MAX);
     }

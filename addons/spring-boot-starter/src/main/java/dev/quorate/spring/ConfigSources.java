@@ -3,14 +3,12 @@ package dev.quorate.spring;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
-import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import java.util.function.LongPredicate;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
@@ -23,11 +21,12 @@ import org.springframework.core.env.MutablePropertySources;
 record ConfigSources(Map<String, List<MapPropertySource>> byPlace) {
     static final ConfigSources NONE = new ConfigSources(Map.of());
 
-    static ConfigSources of(List<ConfigPrefix> prefixes, ConfigurableEnvironment environment) {
+    /** Returns the applied state with the pending writes of some revisions. */
+    static ConfigSources of(List<ConfigPrefix> prefixes, ConfigurableEnvironment environment, LongPredicate revisions) {
         Map<String, List<MapPropertySource>> byPlace = new HashMap<>();
         for (ConfigPrefix prefix : prefixes) {
             byPlace.computeIfAbsent(prefix.place.getName(), place -> new ArrayList<>())
-                    .addAll(prefix.sources(environment));
+                    .addAll(prefix.sources(environment, revisions));
         }
         return new ConfigSources(byPlace);
     }
@@ -61,33 +60,6 @@ record ConfigSources(Map<String, List<MapPropertySource>> byPlace) {
         names.addAll(after.keySet());
         names.removeIf(name -> Objects.equals(before.get(name), after.get(name)));
         return names;
-    }
-
-    /** Returns this state, except that the named properties are as in the former one. */
-    ConfigSources keeping(Set<String> names, ConfigSources former) {
-        Map<String, List<MapPropertySource>> mixed = new HashMap<>();
-        byPlace.forEach((place, sources) -> {
-            List<MapPropertySource> copies = new ArrayList<>();
-            sources.forEach(source -> copies.add(copy(source, name -> !names.contains(name))));
-            int position = 0;
-            for (MapPropertySource source : former.byPlace.getOrDefault(place, List.of())) {
-                MapPropertySource kept = copy(source, names::contains);
-                if (copies.contains(kept)) { // sources are equal if their names are
-                    position = copies.indexOf(kept);
-                    copies.get(position++).getSource().putAll(kept.getSource());
-                } else {
-                    copies.add(position++, kept);
-                }
-            }
-            mixed.put(place, copies);
-        });
-        return new ConfigSources(mixed);
-    }
-
-    private static MapPropertySource copy(MapPropertySource source, Predicate<String> names) {
-        Map<String, Object> values = new LinkedHashMap<>(source.getSource());
-        values.keySet().removeIf(names.negate());
-        return new OriginTrackedMapPropertySource(source.getName(), values);
     }
 
     private Map<String, List<List<Object>>> values() {

@@ -81,7 +81,8 @@ final class ImportedStore {
                     prefix.follow(store, changes::release);
                 }
                 skipKeys(prefix, environment, log);
-                prefix.readKeys(environment, (key, problem) -> {
+                prefix.read(environment);
+                prefix.problems(revision -> true, (key, problem) -> {
                     throw failure(
                             prefix, problem, "Correct or delete the key. To start without it, add " + skipping(key));
                 });
@@ -124,7 +125,8 @@ final class ImportedStore {
                 .flatMap(prefix -> prefix.entries(environment).stream())
                 .max(Comparator.comparingLong(Entry::revision))
                 .orElse(null);
-        sources.update(ConfigSources.of(prefixes, environment), environment);
+        prefixes.forEach(prefix -> prefix.accept(revision -> true));
+        sources.update(ConfigSources.of(prefixes, environment, revision -> false), environment);
     }
 
     private void skipKeys(ConfigPrefix prefix, ConfigurableEnvironment environment, Log log) {

@@ -253,13 +253,14 @@ class ConfigImportTest {
         assertThat(events.take()).containsExactly("changed", "removed", "same");
 
         store.txn()
-                .then(Txn.put("shop/a.yml", "changed: [secret"), Txn.put("shop/throws", "1"))
+                .then(Txn.put("shop/a.yml", "changed: [secret"), Txn.put("shop/together", "1"))
                 .commit();
+        store.put("shop/throws", "1");
         assertThat(events.take()).containsExactly("throws");
         assertThat(property("changed")).isEqualTo("1");
 
         store.put("shop/a.yml", "{same: 1, changed: 2, added: 1}");
-        assertThat(events.take()).containsExactly("added", "changed", "removed");
+        assertThat(events.take()).containsExactly("added", "changed", "removed", "together");
         assertThat(List.of(property("changed"), property("removed"))).containsExactly("2", "absent");
         assertThat(output.getAll())
                 .containsOnlyOnce("the key shop/a.yml is not a valid YAML document at line 1")
