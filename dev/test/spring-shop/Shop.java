@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package example;
 
+import org.springframework.boot.ApplicationRunner;
 import dev.quorate.Quorate;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ import org.springframework.web.client.RestClient;
 @EnableSchedulerLock(defaultLockAtMostFor = "1h") // so a missed unlock stops the job for the rest of the test
 public class Shop {
     private static final String PID = String.valueOf(ProcessHandle.current().pid());
+    private static volatile boolean warm;
 
     public static void main(String[] arguments) {
         SpringApplication.run(Shop.class, arguments);
@@ -44,6 +46,15 @@ public class Shop {
     @Bean
     LockProvider keptAlive(ExtensibleLockProvider provider) {
         return new KeepAliveLockProvider(provider, Executors.newSingleThreadScheduledExecutor());
+    }
+
+    /** Takes long enough for a request to arrive if the instance were offered meanwhile. */
+    @Bean
+    ApplicationRunner warmUp() {
+        return arguments -> {
+            Thread.sleep(2000);
+            warm = true;
+        };
     }
 
     @Component
@@ -69,7 +80,10 @@ public class Shop {
         }
 
         @GetMapping("/pid")
-        String pid() {
+        String pid() throws IOException {
+            if (!warm) {
+                Files.writeString(Path.of("unready"), PID);
+            }
             return PID;
         }
 

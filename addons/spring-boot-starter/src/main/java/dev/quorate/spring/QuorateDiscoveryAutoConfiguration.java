@@ -13,11 +13,16 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.PropertySource;
 
 /** Adds Spring Cloud's discovery clients and registers the application, if a property enables that. */
 @API(status = API.Status.INTERNAL)
-@AutoConfiguration(beforeName = "org.springframework.cloud.loadbalancer.config.LoadBalancerCacheAutoConfiguration")
+@AutoConfiguration(
+        beforeName = {
+            "org.springframework.cloud.loadbalancer.config.LoadBalancerCacheAutoConfiguration",
+            "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration"
+        })
 @ConditionalOnBooleanProperty("quorate.discovery.enabled")
 @ConditionalOnBooleanProperty(name = "spring.cloud.discovery.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(DiscoveryProperties.class)
@@ -41,17 +46,43 @@ public final class QuorateDiscoveryAutoConfiguration {
     @ConditionalOnClass(name = LIBRARY)
     static class WithSpringCloud {
         @Bean
-        QuorateDiscoveryClient quorateDiscoveryClient(Quorate store, DiscoveryProperties properties) {
-            return new QuorateDiscoveryClient(store, properties.prefix());
+        QuorateDiscoveryClient quorateDiscoveryClient(
+                Quorate store, DiscoveryProperties properties, ApplicationContext context) {
+            return new QuorateDiscoveryClient(store, properties.prefix(), context);
+        }
+    }
+
+    /** The beans are fallbacks, so that those of another registry on the class path stay unambiguous. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = LIBRARY)
+    static class WithRegistry {
+        @Bean
+        @Fallback
+        OwnInstance quorateRegistration(DiscoveryProperties properties, ApplicationContext context) {
+            return new OwnInstance(properties, context);
+        }
+
+        /** A context that no SpringApplication runs never reports its readiness. */
+        @Bean
+        @Fallback
+        QuorateServiceRegistry quorateServiceRegistry(
+                Quorate store, DiscoveryProperties properties, ApplicationContext context) {
+            QuorateServiceRegistry registry = new QuorateServiceRegistry(store, properties.prefix());
+            registry.setReady(!context.containsLocalBean("springApplicationArguments"));
+            return registry;
         }
 
         @Bean
+        @Fallback
         @ConditionalOnBooleanProperty(
                 name = "spring.cloud.service-registry.auto-registration.enabled",
                 matchIfMissing = true)
         ServiceRegistration quorateServiceRegistration(
-                Quorate store, DiscoveryProperties properties, ApplicationContext context) {
-            return new ServiceRegistration(store, properties, context);
+                QuorateServiceRegistry registry,
+                OwnInstance instance,
+                DiscoveryProperties properties,
+                ApplicationContext context) {
+            return new ServiceRegistration(registry, instance, properties, context);
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
@@ -26,10 +29,13 @@ final class QuorateDiscoveryClient implements DiscoveryClient, SmartLifecycle, A
 
     private final Quorate store;
     private final String prefix;
+    private final ApplicationEventPublisher events;
+    private final AtomicLong heartbeats = new AtomicLong();
     private @Nullable View view; // guarded by this
     private volatile @Nullable Map<String, List<ServiceInstance>> services; // null while there is no view
 
-    QuorateDiscoveryClient(Quorate store, String prefix) {
+    QuorateDiscoveryClient(Quorate store, String prefix, ApplicationEventPublisher events) {
+        this.events = events;
         this.store = store;
         this.prefix = prefix;
     }
@@ -72,7 +78,17 @@ final class QuorateDiscoveryClient implements DiscoveryClient, SmartLifecycle, A
         }
     }
 
-    private synchronized void changed(List<Change> changes) {
+    /** Gateways and monitors learn of a change only from this event, and only if its value is new. */
+    private void changed(List<Change> changes) {
+        update(changes);
+        try {
+            events.publishEvent(new HeartbeatEvent(this, heartbeats.incrementAndGet()));
+        } catch (RuntimeException e) { // would end the view
+            LOG.error("A listener of the changed services has failed", e);
+        }
+    }
+
+    private synchronized void update(List<Change> changes) {
         for (Change change : changes) {
             if (!change.deleted() && parse(change.key(), change.text()).isEmpty()) {
                 LOG.warn("Service discovery ignores the key " + change.key() + ". Delete it, or give it the form "

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -25,7 +26,36 @@ final class ServiceAddress {
 
     private ServiceAddress() {}
 
-    static String format(boolean secure, String hostAndPort, Map<String, String> metadata) {
+    static String bracketed(String host) {
+        return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+    }
+
+    static String hostAndPort(ServiceInstance instance) {
+        return bracketed(instance.getHost()) + ":" + instance.getPort();
+    }
+
+    static String key(ServiceInstance instance) {
+        return instance.getServiceId() + "/"
+                + Objects.requireNonNullElse(instance.getInstanceId(), hostAndPort(instance));
+    }
+
+    /** Returns the value of an instance, or throws if clients could not find it. */
+    static String value(ServiceInstance instance) {
+        String service = Objects.requireNonNullElse(instance.getServiceId(), "");
+        Map<String, String> metadata = Objects.requireNonNullElse(instance.getMetadata(), Map.of());
+        String value = format(instance.isSecure(), hostAndPort(instance), metadata);
+        if (service.isEmpty()
+                || service.contains("/")
+                || parse(key(instance), value).isEmpty()) {
+            throw new QuorateSettingsException(
+                    "Cannot register the service \"" + service + "\" at " + hostAndPort(instance),
+                    "Set spring.application.name to a name without a slash, and check quorate.discovery.host and"
+                            + " quorate.discovery.port.");
+        }
+        return value;
+    }
+
+    private static String format(boolean secure, String hostAndPort, Map<String, String> metadata) {
         StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
         metadata.forEach(
                 (name, value) -> query.add(URLEncoder.encode(name, UTF_8) + "=" + URLEncoder.encode(value, UTF_8)));

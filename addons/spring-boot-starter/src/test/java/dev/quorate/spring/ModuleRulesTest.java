@@ -36,11 +36,11 @@ class ModuleRulesTest {
     }
 
     @Test
-    void offersOnlyTheEvent() {
+    void offersOnlyTheEventAndTheLockProvider() {
         assertThat(MODULE.stream().filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC)))
                 .filteredOn(type -> status(type.reflect()) != API.Status.INTERNAL)
                 .extracting(JavaClass::getSimpleName)
-                .containsExactly("QuorateConfigChangedEvent");
+                .containsExactlyInAnyOrder("QuorateConfigChangedEvent", "QuorateLockProvider");
     }
 
     @Test

@@ -179,6 +179,47 @@ class QuorateLockProviderTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 30})
+    void releasesInTheBackgroundAfterAnOutage(int atLeastMinutes) throws InterruptedException {
+        AtomicInteger failures = new AtomicInteger();
+        try (Quorate client = timingOut(failures, false, () -> {})) {
+            SimpleLock held = lock(new QuorateLockProvider(client, "shedlock/"), Duration.ofMinutes(atLeastMinutes))
+                    .orElseThrow();
+            Optional<Entry> locked = store.get("shedlock/job");
+            failures.set(4);
+            held.unlock();
+            Conditions.await(() -> !store.get("shedlock/job").equals(locked));
+            assertThat(lock().isPresent()).isEqualTo(atLeastMinutes == 0);
+            advance(Duration.ofMinutes(atLeastMinutes));
+            assertThat(lock().isPresent()).isEqualTo(atLeastMinutes > 0);
+        }
+    }
+
+    @Test
+    void releasesALockWhoseAcquisitionHasThrown() throws InterruptedException {
+        try (Quorate client = timingOut(new AtomicInteger(3), true, () -> {})) {
+            assertThatThrownBy(() -> lock(new QuorateLockProvider(client, "shedlock/"), Duration.ZERO))
+                    .isInstanceOf(LockException.class);
+            Conditions.await(() -> store.get("shedlock/job").isEmpty());
+        }
+    }
+
+    @Test
+    void retriesAnExtensionUntilTheDeadlineOfTheLock() {
+        AtomicInteger failures = new AtomicInteger();
+        try (Quorate client =
+                timingOut(failures, false, () -> advance(Duration.ofMinutes(failures.get() > 9 ? 25 : 0)))) {
+            SimpleLock held = lock(new QuorateLockProvider(client, "shedlock/"), Duration.ZERO)
+                    .orElseThrow();
+            failures.set(4);
+            SimpleLock longer = held.extend(HOUR, Duration.ZERO).orElseThrow();
+            failures.set(Integer.MAX_VALUE);
+            assertThatThrownBy(() -> longer.extend(HOUR.multipliedBy(2), Duration.ZERO))
+                    .hasMessageContaining("Cannot extend");
+        }
+    }
+
     @Test
     void keepsALockThatIsTakenOverDuringTheUnlock() {
         AtomicReference<Runnable> beforeWrite = new AtomicReference<>(() -> {});

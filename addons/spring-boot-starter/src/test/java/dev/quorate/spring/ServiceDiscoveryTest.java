@@ -2,6 +2,7 @@
 package dev.quorate.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.Entry;
 import dev.quorate.Quorate;
@@ -11,6 +12,8 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -27,6 +32,9 @@ import org.springframework.boot.web.context.WebServerGracefulShutdownLifecycle;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.context.SmartLifecycle;
 
 class ServiceDiscoveryTest {
@@ -191,7 +199,7 @@ class ServiceDiscoveryTest {
                 : method.invoke(store, arguments);
         Quorate unlucky = (Quorate)
                 Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Quorate.class}, failingOnce);
-        try (QuorateDiscoveryClient client = new QuorateDiscoveryClient(unlucky, "services/")) {
+        try (QuorateDiscoveryClient client = new QuorateDiscoveryClient(unlucky, "services/", event -> {})) {
             client.start();
             store.put("services/stock/a", "10.0.0.1:80");
             Conditions.await(() -> !client.getServices().isEmpty());
@@ -205,6 +213,61 @@ class ServiceDiscoveryTest {
         store.put("services/stock/b", "10.0.0.2:80");
         enabled.run(context -> assertThat(context.getBean(DiscoveryClient.class).getInstances("STOCK"))
                 .hasSize(2));
+    }
+
+    @Test
+    void announcesEachChangeWithANewValueAlsoAfterAListenerHasFailed() {
+        Set<Object> values = ConcurrentHashMap.newKeySet();
+        enabled.withInitializer(context -> context.addApplicationListener(event -> {
+                    if (event instanceof HeartbeatEvent heartbeat && !keys().isEmpty()) {
+                        values.add(heartbeat.getValue());
+                        throw new IllegalStateException("injected failure");
+                    }
+                }))
+                .run(context -> {
+                    for (int count = 1; count <= 3; count++) {
+                        int before = values.size();
+                        store.put("services/stock/" + count, "10.0.0.1:80");
+                        Conditions.await(() -> values.size() > before);
+                    }
+                });
+    }
+
+    @Test
+    void isOfferedOnlyWhileItIsReadyAndUp() {
+        billing.withBean("springApplicationArguments", Object.class, Object::new)
+                .run(context -> {
+                    ServiceRegistry<Registration> registry = context.getBean(QuorateServiceRegistry.class);
+                    Registration own = context.getBean(Registration.class);
+                    assertThat(keys()).isEmpty();
+                    AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+                    assertThat(keys()).containsExactly("services/billing/127.0.0.1:8080");
+                    AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+                    assertThat(registry.<String>getStatus(own)).isEqualTo("OUT_OF_SERVICE");
+                    registry.setStatus(own, "down");
+                    AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+                    assertThat(keys()).isEmpty();
+                    assertThatThrownBy(() -> registry.setStatus(own, "sideways"))
+                            .hasMessageContaining("must be UP");
+                    registry.setStatus(own, "UP");
+                    assertThat(registry.<String>getStatus(own)).isEqualTo("UP");
+                    assertThat(keys()).hasSize(1);
+                });
+        assertThat(keys()).isEmpty();
+    }
+
+    @Test
+    void registersChangedMetadataWithoutAGap() {
+        billing.run(context -> {
+            Registration own = context.getBean(Registration.class);
+            long before =
+                    store.get("services/billing/127.0.0.1:8080").orElseThrow().revision();
+            own.getMetadata().put("zone", "a");
+            context.getBean(QuorateServiceRegistry.class).register(own);
+            Entry changed = store.get("services/billing/127.0.0.1:8080").orElseThrow();
+            assertThat(changed.text()).isEqualTo("http://127.0.0.1:8080?zone=a");
+            assertThat(changed.revision()).isEqualTo(before + 1);
+        });
     }
 
     @Test

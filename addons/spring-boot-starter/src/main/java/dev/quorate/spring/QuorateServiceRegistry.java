@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spring;
+
+import dev.quorate.Quorate;
+import dev.quorate.QuorateException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.context.ApplicationListener;
+
+/** Keeps a key for each registration whose status is UP, and for the application's own only while it is ready. */
+final class QuorateServiceRegistry
+        implements ServiceRegistry<Registration>, ApplicationListener<AvailabilityChangeEvent<?>> {
+    private static final Log LOG = LogFactory.getLog(QuorateServiceRegistry.class);
+    private static final String UP = "UP";
+    private static final String OUT_OF_SERVICE = "OUT_OF_SERVICE";
+    private static final String DOWN = "DOWN";
+
+    private final Quorate store;
+    private final String prefix;
+    private final Executor retries = Retries.after(1000, "quorate-registry");
+    private final Map<String, Offer> offers = new HashMap<>(); // guarded by this, like the next field and each offer
+    private boolean ready;
+
+    private static final class Offer {
+        final boolean own;
+        String status = UP;
+        String value = ""; // empty while it is not registered
+        String written = "";
+        dev.quorate.@Nullable Registration key;
+        boolean everWritten;
+        boolean failing;
+
+        Offer(boolean own) {
+            this.own = own;
+        }
+    }
+
+    QuorateServiceRegistry(Quorate store, String prefix) {
+        this.store = store;
+        this.prefix = prefix;
+    }
+
+    private Offer offer(Registration registration) {
+        return offers.computeIfAbsent(
+                ServiceAddress.key(registration), key -> new Offer(registration instanceof OwnInstance));
+    }
+
+    @Override
+    public synchronized void register(Registration registration) {
+        offer(registration).value = ServiceAddress.value(registration);
+        update(ServiceAddress.key(registration));
+    }
+
+    @Override
+    public synchronized void deregister(Registration registration) {
+        offer(registration).value = "";
+        update(ServiceAddress.key(registration));
+    }
+
+    @Override
+    public synchronized void setStatus(Registration registration, String status) {
+        String name = status.strip().toUpperCase(Locale.ROOT);
+        if (!List.of(UP, OUT_OF_SERVICE, DOWN).contains(name)) {
+            throw new IllegalArgumentException("The status must be UP, OUT_OF_SERVICE or DOWN");
+        }
+        offer(registration).status = name;
+        update(ServiceAddress.key(registration));
+    }
+
+    /** Returns UP only for an instance that clients are offered. */
+    @Override
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the signature is Spring Cloud's
+    public synchronized <T> T getStatus(Registration registration) {
+        Offer offer = offers.getOrDefault(ServiceAddress.key(registration), new Offer(false));
+        return (T)
+                (offer.key != null || !offer.status.equals(UP)
+                        ? offer.status
+                        : offer.value.isEmpty() ? DOWN : OUT_OF_SERVICE);
+    }
+
+    @Override
+    public void onApplicationEvent(AvailabilityChangeEvent<?> event) {
+        if (event.getState() instanceof ReadinessState state) {
+            setReady(state == ReadinessState.ACCEPTING_TRAFFIC);
+        }
+    }
+
+    synchronized void setReady(boolean now) {
+        ready = now;
+        List.copyOf(offers.keySet()).forEach(this::update);
+    }
+
+    /** Only the failure of an instance's first write reaches the caller, since it may be a mistake in the settings. */
+    private synchronized void update(String name) {
+        Offer offer = offers.get(name);
+        if (offer == null) {
+            return;
+        }
+        String wanted = offer.status.equals(UP) && (ready || !offer.own) ? offer.value : "";
+        try {
+            write(name, offer, wanted);
+            offer.failing = false;
+        } catch (QuorateException e) {
+            String failure = "Cannot register " + prefix + name + ": " + e.getMessage();
+            if (!offer.everWritten) {
+                throw new QuorateSettingsException(
+                        failure, "Check that the store is available, and that quorate.user may write this key.");
+            } else if (!offer.failing) {
+                LOG.warn(failure + ". Retrying");
+            }
+            offer.failing = true;
+            retries.execute(() -> update(name));
+        }
+        if (offer.value.isEmpty() && offer.status.equals(UP)) {
+            offers.remove(name);
+        }
+    }
+
+    private void write(String name, Offer offer, String wanted) {
+        if (wanted.equals(offer.written)) {
+            return;
+        } else if (offer.key != null && !wanted.isEmpty()) {
+            offer.key.set(wanted);
+        } else if (offer.key != null) {
+            offer.key.close();
+            offer.key = null;
+            LOG.info("Deregistered " + prefix + name);
+        } else {
+            offer.key = store.registration(prefix + name, wanted);
+            offer.everWritten = true;
+            LOG.info("Registered " + prefix + name);
+        }
+        offer.written = wanted;
+    }
+
+    @Override
+    public synchronized void close() {
+        offers.forEach((name, offer) -> write(name, offer, ""));
+        offers.clear();
+    }
+}
