@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ final class ConfigFollower implements SmartLifecycle {
     // Only the thread uses the fields below.
     private final Set<ConfigPrefix> failing = new HashSet<>();
     private final @Nullable ConfigBeans beans;
-    private Map<Long, String> held = Map.of(); // the rejected transactions by revision, with what was logged
+    private Map<Long, String> held = Map.of(); // the rejected transactions by number, with what was logged
     private long waited; // seconds since the last write
     private int backoffMax; // the shortest of the rejections that are retried; 0 without one
 
@@ -123,32 +124,49 @@ final class ConfigFollower implements SmartLifecycle {
             return;
         }
         Set<Long> pending = new HashSet<>();
-        prefixes.forEach(prefix -> pending.addAll(prefix.pendingRevisions()));
+        prefixes.forEach(
+                prefix -> prefix.pendingRevisions().forEach(revision -> pending.add(number(prefix, revision))));
         waited = written || !held.keySet().equals(pending) ? 0 : waited + 1;
         if (waited == 0 || (backoffMax > 0 && (Long.bitCount(waited) == 1 || waited % backoffMax == 0))) {
             report(new ConfigRound(pending, this::apply).run());
         }
     }
 
-    private void apply(Set<Long> revisions) {
-        prefixes.forEach(prefix -> prefix.problems(revisions::contains, (key, problem) -> {
+    /** The views of two prefixes get a revision at different times, so it counts as one transaction for each. */
+    private long number(ConfigPrefix prefix, long revision) {
+        return revision * prefixes.size() + prefixes.indexOf(prefix);
+    }
+
+    private LongPredicate revisions(ConfigPrefix prefix, Set<Long> numbers) {
+        return revision -> numbers.contains(number(prefix, revision));
+    }
+
+    private void apply(Set<Long> numbers) {
+        if (closed) {
+            throw ConfigRejection.byKey("the application is closed");
+        }
+        prefixes.forEach(prefix -> prefix.problems(revisions(prefix, numbers), (key, problem) -> {
             throw ConfigRejection.byKey(problem);
         }));
-        change(ConfigSources.of(prefixes, context.getEnvironment(), revisions::contains));
-        prefixes.forEach(prefix -> prefix.accept(revisions::contains));
+        change(ConfigSources.of(prefixes, context.getEnvironment(), prefix -> revisions(prefix, numbers)));
+        prefixes.forEach(prefix -> prefix.accept(revisions(prefix, numbers)));
     }
 
     private void report(Map<Long, ConfigRejection> rejections) {
+        if (closed) {
+            return;
+        }
         Map<Long, String> lines = new HashMap<>();
-        rejections.forEach((revision, rejection) -> {
-            Set<String> names = ConfigSources.of(prefixes, context.getEnvironment(), revision::equals)
+        rejections.forEach((number, rejection) -> {
+            Set<String> names = ConfigSources.of(
+                            prefixes, context.getEnvironment(), prefix -> revisions(prefix, Set.of(number)))
                     .difference(sources.current.sources());
-            String line =
-                    REFUSED + rejection.getMessage() + ". Held back: " + oneLine(names) + " of revision " + revision
-                            + ". Correct or delete the value in the store"
-                            + (rejection.backoffMax > 0 ? ", or wait for a retry" : ", or write it again to retry");
-            lines.put(revision, line);
-            if (!line.equals(held.get(revision))) {
+            String line = REFUSED + rejection.getMessage() + ". Held back: " + oneLine(names) + " of revision "
+                    + number / prefixes.size()
+                    + ". Repeat that transaction with a correct value"
+                    + (rejection.backoffMax > 0 ? ", or wait for a retry" : ", or unchanged to retry");
+            lines.put(number, line);
+            if (!line.equals(held.get(number))) {
                 LOG.error(line);
             }
         });

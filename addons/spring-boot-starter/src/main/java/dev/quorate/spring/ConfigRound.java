@@ -12,14 +12,15 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Applies as many pending transactions as the application accepts, each completely or not at all. A transaction is
- * known by its revision, so the result does not depend on which of them have arrived together.
+ * known by a number that grows with its revision, so the result does not depend on which of them have arrived together.
  */
 final class ConfigRound {
     /** Most rejected transactions of which combinations are tried. */
-    private static final int COMBINED_MAX = 8;
+    private static final int COMBINED_MAX = 6;
 
     private final SortedSet<Long> pending;
     private final Consumer<Set<Long>> change;
@@ -38,12 +39,21 @@ final class ConfigRound {
             before = pending.size();
             bisect(List.copyOf(pending));
             if (before == pending.size() && before <= COMBINED_MAX) {
-                List.copyOf(pending).forEach(left -> attempt(without(List.of(left))));
+                combine(List.copyOf(pending));
             }
         }
         SortedMap<Long, ConfigRejection> held = new TreeMap<>();
         pending.forEach(revision -> held.put(revision, rejected.get(without(List.of(revision)))));
         return held;
+    }
+
+    /** Tries all but one, and then each pair, up to the first success. */
+    private void combine(List<Long> revisions) {
+        Stream<Set<Long>> pairs = revisions.stream()
+                .flatMap(first -> pending.tailSet(first + 1).stream().map(second -> Set.of(first, second)));
+        List<Set<Long>> candidates = Stream.concat(revisions.stream().map(left -> without(List.of(left))), pairs)
+                .toList();
+        var unused = candidates.stream().anyMatch(this::attempt);
     }
 
     private void bisect(List<Long> revisions) {

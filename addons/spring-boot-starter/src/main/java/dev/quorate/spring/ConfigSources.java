@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
@@ -22,11 +23,14 @@ record ConfigSources(Map<String, List<MapPropertySource>> byPlace) {
     static final ConfigSources NONE = new ConfigSources(Map.of());
 
     /** Returns the applied state with the pending writes of some revisions. */
-    static ConfigSources of(List<ConfigPrefix> prefixes, ConfigurableEnvironment environment, LongPredicate revisions) {
+    static ConfigSources of(
+            List<ConfigPrefix> prefixes,
+            ConfigurableEnvironment environment,
+            Function<ConfigPrefix, LongPredicate> revisions) {
         Map<String, List<MapPropertySource>> byPlace = new HashMap<>();
         for (ConfigPrefix prefix : prefixes) {
             byPlace.computeIfAbsent(prefix.place.getName(), place -> new ArrayList<>())
-                    .addAll(prefix.sources(environment, revisions));
+                    .addAll(prefix.sources(environment, revisions.apply(prefix)));
         }
         return new ConfigSources(byPlace);
     }

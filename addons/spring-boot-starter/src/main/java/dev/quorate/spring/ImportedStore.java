@@ -126,7 +126,7 @@ final class ImportedStore {
                 .max(Comparator.comparingLong(Entry::revision))
                 .orElse(null);
         prefixes.forEach(prefix -> prefix.accept(revision -> true));
-        sources.update(ConfigSources.of(prefixes, environment, revision -> false), environment);
+        sources.update(ConfigSources.of(prefixes, environment, prefix -> revision -> false), environment);
     }
 
     private void skipKeys(ConfigPrefix prefix, ConfigurableEnvironment environment, Log log) {

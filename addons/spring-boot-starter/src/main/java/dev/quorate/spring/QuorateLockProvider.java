@@ -94,9 +94,16 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
         }
 
         @Override
-        protected Optional<SimpleLock> doExtend(LockConfiguration next) {
+        protected Optional<SimpleLock> doExtend(LockConfiguration wanted) {
             Instant deadline = lockConfiguration.getLockAtMostUntil();
             for (boolean first = true; ; first = false) {
+                LockConfiguration next = first
+                        ? wanted
+                        : new LockConfiguration(
+                                ClockProvider.now(),
+                                wanted.getName(),
+                                wanted.getLockAtMostFor(),
+                                wanted.getLockAtLeastFor());
                 try {
                     if (!owner.take(next, found -> owner.owns(found) && !expired(found.get()))) {
                         LOG.warn("The lock " + owner.key + " has expired or was deleted, so its job may now run twice");
@@ -108,7 +115,7 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
                 } catch (QuorateException e) {
                     String failure =
                             "Cannot extend " + owner.key + ", which expires at " + deadline + ": " + e.getMessage();
-                    if (!deadline.isAfter(ClockProvider.now()) || !Retries.pause(PAUSE_MILLIS)) {
+                    if (!Retries.mayPass(e) || !deadline.isAfter(ClockProvider.now()) || !Retries.pause(PAUSE_MILLIS)) {
                         LOG.error(failure + ". Its job may run twice"); // KeepAliveLockProvider hides the exception
                         throw new LockException(failure, e);
                     } else if (first) {

@@ -28,20 +28,20 @@ final class QuorateServiceRegistry
     private final Quorate store;
     private final String prefix;
     private final Executor retries = Retries.after(1000, "quorate-registry");
-    private final Map<String, Offer> offers = new HashMap<>(); // guarded by this, like the next field and each offer
+    private final Map<String, Offer> offers = new HashMap<>(); // guarded by this, like the fields below and each offer
+    private final Map<String, String> withdrawn = new HashMap<>(); // each status other than UP
     private boolean ready;
 
     private static final class Offer {
-        final boolean own;
-        String status = UP;
-        String value = ""; // empty while it is not registered
+        final Registration registration;
+        String value = "";
         String written = "";
         dev.quorate.@Nullable Registration key;
         boolean everWritten;
         boolean failing;
 
-        Offer(boolean own) {
-            this.own = own;
+        Offer(Registration registration) {
+            this.registration = registration;
         }
     }
 
@@ -50,21 +50,24 @@ final class QuorateServiceRegistry
         this.prefix = prefix;
     }
 
-    private Offer offer(Registration registration) {
-        return offers.computeIfAbsent(
-                ServiceAddress.key(registration), key -> new Offer(registration instanceof OwnInstance));
+    /** The application keeps its status when its port becomes known or changes. */
+    private static String identity(Registration registration) {
+        return registration instanceof OwnInstance ? "" : ServiceAddress.key(registration);
     }
 
     @Override
     public synchronized void register(Registration registration) {
-        offer(registration).value = ServiceAddress.value(registration);
+        String value = ServiceAddress.value(registration);
+        offers.computeIfAbsent(ServiceAddress.key(registration), key -> new Offer(registration)).value = value;
         update(ServiceAddress.key(registration));
     }
 
     @Override
     public synchronized void deregister(Registration registration) {
-        offer(registration).value = "";
-        update(ServiceAddress.key(registration));
+        Offer offer = offers.remove(ServiceAddress.key(registration));
+        if (offer != null) {
+            write(ServiceAddress.key(registration), offer, "");
+        }
     }
 
     @Override
@@ -73,7 +76,7 @@ final class QuorateServiceRegistry
         if (!List.of(UP, OUT_OF_SERVICE, DOWN).contains(name)) {
             throw new IllegalArgumentException("The status must be UP, OUT_OF_SERVICE or DOWN");
         }
-        offer(registration).status = name;
+        withdrawn.compute(identity(registration), (same, former) -> name.equals(UP) ? null : name);
         update(ServiceAddress.key(registration));
     }
 
@@ -81,11 +84,9 @@ final class QuorateServiceRegistry
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the signature is Spring Cloud's
     public synchronized <T> T getStatus(Registration registration) {
-        Offer offer = offers.getOrDefault(ServiceAddress.key(registration), new Offer(false));
-        return (T)
-                (offer.key != null || !offer.status.equals(UP)
-                        ? offer.status
-                        : offer.value.isEmpty() ? DOWN : OUT_OF_SERVICE);
+        Offer offer = offers.get(ServiceAddress.key(registration));
+        return (T) withdrawn.getOrDefault(
+                identity(registration), offer == null ? DOWN : offer.key == null ? OUT_OF_SERVICE : UP);
     }
 
     @Override
@@ -100,29 +101,29 @@ final class QuorateServiceRegistry
         List.copyOf(offers.keySet()).forEach(this::update);
     }
 
-    /** Only the failure of an instance's first write reaches the caller, since it may be a mistake in the settings. */
+    /**
+     * Retries after a failure. Only a refusal of the first attempt reaches the caller, as a mistake in the settings.
+     */
     private synchronized void update(String name) {
         Offer offer = offers.get(name);
         if (offer == null) {
             return;
         }
-        String wanted = offer.status.equals(UP) && (ready || !offer.own) ? offer.value : "";
+        boolean offered = !withdrawn.containsKey(identity(offer.registration))
+                && (ready || !(offer.registration instanceof OwnInstance));
         try {
-            write(name, offer, wanted);
+            write(name, offer, offered ? offer.value : "");
             offer.failing = false;
         } catch (QuorateException e) {
             String failure = "Cannot register " + prefix + name + ": " + e.getMessage();
-            if (!offer.everWritten) {
+            if (!offer.everWritten && !offer.failing && !Retries.mayPass(e)) {
                 throw new QuorateSettingsException(
-                        failure, "Check that the store is available, and that quorate.user may write this key.");
+                        failure, "Check that quorate.user may write this key, and that the store has room.");
             } else if (!offer.failing) {
                 LOG.warn(failure + ". Retrying");
             }
             offer.failing = true;
             retries.execute(() -> update(name));
-        }
-        if (offer.value.isEmpty() && offer.status.equals(UP)) {
-            offers.remove(name);
         }
     }
 

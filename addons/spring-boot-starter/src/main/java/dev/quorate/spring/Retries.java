@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.spring;
 
+import dev.quorate.QuorateException;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.StatusCode;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -22,6 +26,18 @@ final class Retries {
         return task -> {
             var unused = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
         };
+    }
+
+    /** Returns whether a failure may be that of an outage, and is no refusal. */
+    static boolean mayPass(QuorateException failure) {
+        return Set.of(
+                                StatusCode.UNAVAILABLE,
+                                StatusCode.DEADLINE_EXCEEDED,
+                                StatusCode.UNKNOWN,
+                                StatusCode.INTERNAL,
+                                StatusCode.CANCELED)
+                        .contains(failure.code())
+                || failure.is(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
 
     /** Returns false if the thread is interrupted, which it then stays. */

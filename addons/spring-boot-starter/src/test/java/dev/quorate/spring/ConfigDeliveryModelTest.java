@@ -165,15 +165,15 @@ class ConfigDeliveryModelTest {
     }
 
     @Test
-    void transactionsThatAreValidOnlyTogetherApplyBesideAnInvalidOne() {
+    void transactionsThatAreValidOnlyTogetherApplyBesideInvalidOnes() {
         Set<Long> applied = new HashSet<>();
-        ConfigRound round = new ConfigRound(Set.of(1L, 2L, 3L), revisions -> {
-            if (revisions.contains(2L) || revisions.contains(1L) != revisions.contains(3L)) {
+        ConfigRound round = new ConfigRound(Set.of(0L, 1L, 2L, 3L), revisions -> {
+            if (revisions.contains(0L) || revisions.contains(2L) || revisions.contains(1L) != revisions.contains(3L)) {
                 throw ConfigRejection.byKey("invalid");
             }
             applied.addAll(revisions);
         });
-        assertThat(round.run()).containsOnlyKeys(2L).doesNotContainValue(null);
+        assertThat(round.run()).containsOnlyKeys(0L, 2L).doesNotContainValue(null);
         assertThat(applied).containsOnly(1L, 3L);
     }
 }

@@ -221,6 +221,19 @@ class QuorateLockProviderTest {
     }
 
     @Test
+    void aShortExtensionCountsFromTheEndOfTheOutage() {
+        AtomicInteger failures = new AtomicInteger();
+        try (Quorate client =
+                timingOut(failures, false, () -> advance(Duration.ofMinutes(failures.get() == 1 ? 5 : 0)))) {
+            SimpleLock held = lock(new QuorateLockProvider(client, "shedlock/"), Duration.ZERO)
+                    .orElseThrow();
+            failures.set(3);
+            assertThat(held.extend(Duration.ofMinutes(1), Duration.ZERO)).isPresent();
+            assertThat(lock()).isEmpty();
+        }
+    }
+
+    @Test
     void keepsALockThatIsTakenOverDuringTheUnlock() {
         AtomicReference<Runnable> beforeWrite = new AtomicReference<>(() -> {});
         try (Quorate client = timingOut(

@@ -28,6 +28,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.boot.web.context.WebServerGracefulShutdownLifecycle;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -254,6 +255,17 @@ class ServiceDiscoveryTest {
                     assertThat(keys()).hasSize(1);
                 });
         assertThat(keys()).isEmpty();
+    }
+
+    @Test
+    void keepsItsStatusWhenItsPortChanges() {
+        billing.run(context -> {
+            context.getBean(QuorateServiceRegistry.class).setStatus(context.getBean(Registration.class), "DOWN");
+            context.getBean(ServiceRegistration.class).stop();
+            TestPropertyValues.of("local.server.port=9090").applyTo(context);
+            context.getBean(ServiceRegistration.class).start();
+            assertThat(keys()).isEmpty();
+        });
     }
 
     @Test
