@@ -135,6 +135,8 @@ class LessorModelTest {
             assertThat(renewal.outcome()).isEqualTo(Renewal.Outcome.CHECKPOINTED);
             lessor.checkpoint(id, 0, now);
             lease.remaining = 0;
+            lease.end = now + lease.ttl * SECOND;
+            lease.due = lease.end;
         } else {
             assertThat(renewal).isEqualTo(new Renewal(Renewal.Outcome.RENEWED, lease.ttl));
             lease.end = now + lease.ttl * SECOND;

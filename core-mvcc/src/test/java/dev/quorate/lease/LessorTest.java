@@ -176,6 +176,7 @@ class LessorTest {
         lessor.promote(at(700), 2 * SECOND);
         assertThat(time(1, at(700)).ttlSeconds()).isEqualTo(702);
         assertThat(lessor.renew(1, at(701)).outcome()).isEqualTo(Renewal.Outcome.CHECKPOINTED);
+        assertThat(time(1, at(701)).ttlSeconds()).isEqualTo(1000);
         lessor.checkpoint(1, 0, at(701));
         assertThat(lessor.renew(1, at(701))).isEqualTo(new Renewal(Renewal.Outcome.RENEWED, 1000));
         assertThat(lessor.dueCheckpoints(at(1001), 1000)).containsExactly(new LeaseRecord(1, 1000, 700));

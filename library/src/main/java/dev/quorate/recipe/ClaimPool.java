@@ -9,9 +9,11 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** What the claims of one client reuse: leases and a watch stream. Thread-safe. */
+@API(status = API.Status.INTERNAL)
 public final class ClaimPool {
     /** Time for which an unused lease or stream is kept. */
     static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(4);

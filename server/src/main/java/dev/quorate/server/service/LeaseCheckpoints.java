@@ -1,27 +1,36 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.service;
 
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.lease.Lessor;
 import dev.quorate.lease.Renewal;
 import dev.quorate.log.Logs;
+import dev.quorate.membership.Membership;
+import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.schema.Command;
+import dev.quorate.server.replication.Replication;
+import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.RetriedWork;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Replicates the remaining TTL of long leases, from which the next leader continues, and clears it before a renewal.
  * Thread-safe.
  *
- * <p>A lease must never expire early. So checkpoints are proposed under one lock, in the order of their decisions, and
- * a renewal also clears one that is still in flight. A leader that runs etcd or an earlier release clears none, unless
- * it has the feature gate. Without that gate, checkpoints are therefore saved only while all members confirm that they
- * clear them, and are removed when one does not.
+ * <p>A lease must never expire early. So a renewal also clears a checkpoint that is still in flight, by a proposal that
+ * follows it in the log. Nothing is proposed under the lock, since that may run callbacks which renew. A leader that
+ * runs etcd or an earlier release clears none, unless it has the feature gate. Without that gate, checkpoints are
+ * therefore saved only while all members confirm that they clear them, and are removed when one does not.
  */
 final class LeaseCheckpoints {
     static final long INTERVAL_SECONDS = 5;
@@ -48,14 +57,17 @@ final class LeaseCheckpoints {
         CompletableFuture<Clearing> askMembers();
     }
 
+    private static final class Batch {
+        final CompletableFuture<Void> proposed = new CompletableFuture<>();
+    }
+
     final RetriedWork work = new RetriedWork(LOG, "checkpoint the remaining TTL of leases");
     private final Lessor lessor;
     private final Cluster cluster;
     private final Clock clock;
     private final boolean gate;
     private final AtomicBoolean ticking = new AtomicBoolean();
-    private final Map<Long, Long> unsettled = new HashMap<>(); // last batch by lease; guarded by this, like the next
-    private long batches;
+    private final Map<Long, Batch> unsettled = new HashMap<>(); // the last save of each lease; guarded by this
     private volatile boolean byDefault;
     private volatile boolean heldBack;
 
@@ -108,35 +120,44 @@ final class LeaseCheckpoints {
     private void report(Clearing clearing) {
         if (clearing != Clearing.ALL && !heldBack) {
             LOG.info(
-                    "a leader change resets leases to their TTL while a member is unreachable, or runs etcd or an earlier release");
+                    "the remaining TTL of leases is not saved while a member is unreachable, or runs etcd or an earlier release");
         } else if (clearing == Clearing.ALL && heldBack) {
-            LOG.info("the remaining TTL of long leases survives a leader change again");
+            LOG.info("the remaining TTL of long leases is saved again");
         }
         heldBack = clearing != Clearing.ALL;
     }
 
-    private synchronized CompletableFuture<Void> saveDue(long term) {
-        unsettled.keySet().removeIf(id -> !lessor.exists(id));
-        List<Command.Checkpoint> due = lessor.dueCheckpoints(clock.monotonicNanos(), BATCH_MAX).stream()
-                .map(lease -> new Command.Checkpoint(lease.id(), lease.remainingTtlSeconds()))
-                .toList();
+    private CompletableFuture<Void> saveDue(long term) {
+        Batch batch = new Batch();
+        List<Command.Checkpoint> due;
+        synchronized (this) {
+            unsettled.keySet().removeIf(id -> !lessor.exists(id));
+            due = lessor.dueCheckpoints(clock.monotonicNanos(), BATCH_MAX).stream()
+                    .map(lease -> new Command.Checkpoint(lease.id(), lease.remainingTtlSeconds()))
+                    .toList();
+            due.forEach(each -> unsettled.put(each.leaseId(), batch));
+        }
         if (due.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        long batch = ++batches;
-        due.forEach(each -> unsettled.put(each.leaseId(), batch));
-        return cluster.propose(new Command.LeaseCheckpoint(due), term).thenCompose(applied -> {
-            due.forEach(each -> settle(each.leaseId(), batch));
-            return due.size() == BATCH_MAX ? saveDue(term) : CompletableFuture.completedFuture(null);
-        });
+        try {
+            return cluster.propose(new Command.LeaseCheckpoint(due), term).thenCompose(applied -> {
+                due.forEach(each -> settle(each.leaseId(), batch));
+                return due.size() == BATCH_MAX ? saveDue(term) : CompletableFuture.completedFuture(null);
+            });
+        } finally {
+            batch.proposed.complete(null);
+        }
     }
 
-    private synchronized void settle(long id, long batch) {
+    private synchronized void settle(long id, @Nullable Batch batch) {
         unsettled.remove(id, batch);
     }
 
+    /** Also renews the leases, since a member that clears nothing may have renewed them as the leader. */
     private CompletableFuture<Void> clearAll(long term) {
         List<Long> ids = lessor.withCheckpoints(BATCH_MAX);
+        ids.forEach(id -> lessor.renew(id, clock.monotonicNanos()));
         return ids.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : clear(ids, term).thenCompose(cleared -> clearAll(term));
@@ -150,22 +171,59 @@ final class LeaseCheckpoints {
 
     /** Like {@link Lessor#renew}, but clears a checkpoint first, so that is never the outcome. */
     CompletableFuture<Renewal> renew(long id) {
-        long term = cluster.primaryTerm();
-        long batch;
+        Renewal renewal;
+        Batch saving;
         synchronized (this) {
-            batch = unsettled.getOrDefault(id, 0L);
-            if (term == 0) {
-                return CompletableFuture.completedFuture(new Renewal(Renewal.Outcome.NOT_PRIMARY, 0));
-            } else if (batch == 0) {
-                Renewal renewal = lessor.renew(id, clock.monotonicNanos());
-                if (renewal.outcome() != Renewal.Outcome.CHECKPOINTED) {
-                    return CompletableFuture.completedFuture(renewal);
+            renewal = lessor.renew(id, clock.monotonicNanos());
+            saving = renewal.outcome() == Renewal.Outcome.RENEWED ? unsettled.get(id) : null;
+        }
+        if (saving == null && renewal.outcome() != Renewal.Outcome.CHECKPOINTED) {
+            return CompletableFuture.completedFuture(renewal);
+        }
+        return (saving == null ? CompletableFuture.<Void>completedFuture(null) : saving.proposed)
+                .thenCompose(proposed -> clear(List.of(id), cluster.primaryTerm()))
+                .thenCompose(cleared -> {
+                    settle(id, saving);
+                    return renew(id);
+                });
+    }
+
+    /** The log and the other members of a running member. */
+    record Peers(Membership membership, Replication replication, MemberSettings settings) implements Cluster {
+        /** Name of the call that a member answers if it clears a checkpoint at each renewal. It has no content. */
+        static final String CALL = "clears-lease-checkpoints";
+
+        @Override
+        public long primaryTerm() {
+            return replication.leaders().primaryTerm();
+        }
+
+        @Override
+        public CompletableFuture<?> propose(Command.LeaseCheckpoint command, long term) {
+            return replication.proposals().proposeInTerm(command, term);
+        }
+
+        @Override
+        public CompletableFuture<Clearing> askMembers() {
+            CompletableFuture<Clearing> all = CompletableFuture.completedFuture(Clearing.ALL);
+            for (var member : membership.members()) {
+                if (member.id() != settings.memberId()) {
+                    all = all.thenCombine(ask(member.id()), (some, next) -> some.compareTo(next) < 0 ? next : some);
                 }
             }
+            return all;
         }
-        return clear(List.of(id), term).thenCompose(cleared -> {
-            settle(id, batch);
-            return renew(id);
-        });
+
+        private CompletionStage<Clearing> ask(long id) {
+            long nanos = TimeUnit.MILLISECONDS.toNanos(settings.electionMillis() / 2);
+            return replication.calls().call(id, CALL, Bytes.EMPTY, nanos).handle((answer, failure) -> {
+                if (failure == null) {
+                    return Clearing.ALL;
+                }
+                boolean older = EtcdException.causeOf(failure) instanceof PeerCallException known
+                        && known.reason() == PeerCallException.Reason.NOT_HANDLED;
+                return older ? Clearing.NOT_ALL : Clearing.UNKNOWN;
+            });
+        }
     }
 }

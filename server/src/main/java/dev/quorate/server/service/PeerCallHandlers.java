@@ -72,7 +72,7 @@ public final class PeerCallHandlers {
         calls.handle(PeerCallNames.CHECK_PROMOTION, request -> serve(services -> checkPromotion(services, request)));
         calls.handle(PeerCallNames.KEEP_ALIVE, request -> serve(services -> keepAlive(services, request)));
         calls.handle(PeerCallNames.TIME_TO_LIVE, request -> serve(services -> timeToLive(services, request)));
-        calls.handle(CheckpointPeers.CALL, request -> completed(Bytes.EMPTY));
+        calls.handle(LeaseCheckpoints.Peers.CALL, request -> completed(Bytes.EMPTY));
         calls.handle(PeerCallNames.HASH_KV, request -> serve(services -> hash(services, request)));
         calls.handle(PeerCallNames.DOWNGRADE_ENABLED, request -> serve(this::downgradeEnabled));
         calls.handle(

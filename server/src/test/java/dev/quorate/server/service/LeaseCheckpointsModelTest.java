@@ -145,7 +145,7 @@ class LeaseCheckpointsModelTest implements LeaseCheckpoints.Cluster, Clock {
     }
 
     private void step() {
-        long id = 1 + random.nextInt(LEASES);
+        long id = 1L + random.nextInt(LEASES);
         int dice = random.nextInt(100);
         if (!lessor.exists(id)) {
             settle(); // the grant follows them in the log
