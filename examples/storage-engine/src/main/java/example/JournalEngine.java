@@ -42,7 +42,7 @@ final class JournalEngine implements StorageEngine {
         this.readOnly = readOnly;
         try {
             lock = new StoreLock(directory, readOnly);
-            if (readOnly || Files.exists(file)) {
+            if (readOnly || !Files.notExists(file)) {
                 journal = new Journal(file, readOnly);
                 journal.replay(changes -> rows = rows.apply(changes));
             } else {
@@ -75,10 +75,11 @@ final class JournalEngine implements StorageEngine {
             throw new StorageException("an earlier write to " + file + " has failed", null);
         }
         try {
+            failed = true; // stays so after any exception
             action.run();
             fileBytes = journal().size();
+            failed = false;
         } catch (IOException e) {
-            failed = true;
             throw new StorageException("cannot write " + file + ": " + e.getMessage(), e);
         }
     }
@@ -98,10 +99,11 @@ final class JournalEngine implements StorageEngine {
                 changes.add(key(bucket, data, keyOffset, keyLength), null);
             }
         });
+        requireOpen();
+        if (mark < rows.mark()) {
+            throw new IllegalArgumentException("the mark " + mark + " is below " + rows.mark());
+        }
         change(() -> {
-            if (mark < rows.mark()) {
-                throw new IllegalArgumentException("the mark " + mark + " is below " + rows.mark());
-            }
             byte[] record = changes.toArray();
             journal().append(record);
             rows = rows.apply(record);

@@ -29,11 +29,12 @@ import org.apiguardian.api.API;
  * {@link IllegalStateException}, and so do its snapshots and cursors, except from {@code close}.
  *
  * <p><b>Corruption.</b> An engine never returns a row that has changed on disk. It fails when it opens the store or
- * reads the row, with a {@link ChecksumException} among the causes. The message says what is wrong in plain words,
+ * reads the row, with a {@link ChecksumException} among the causes. The message includes that of the innermost cause,
  * without the name of an exception.
  *
  * <p><b>Space.</b> A member keeps adding and deleting rows, and may never call {@link #compact}. So the engine reuses
- * or releases the space of deleted rows by itself: its files must not grow while the live rows do not.
+ * or releases the space of deleted rows by itself: its files must not grow while the live rows do not. After a flush,
+ * the contract test allows about 20 MiB of deleted rows.
  *
  * <pre>{@code
  * batch.put(KEY, revision, record).put(META, CONSISTENT_INDEX, index);
@@ -121,7 +122,8 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
     void flush();
 
     /**
-     * Returns the mark up to which the store is known to survive a crash.
+     * Returns the mark up to which the store is known to survive a crash. After a flush, and when the store has just
+     * been opened, it is that of the last batch that the store has.
      *
      * @return the mark; 0 if nothing is durable. For an engine in memory, the mark of the last batch
      */
@@ -156,8 +158,8 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
 
     /**
      * Returns the approximate size of the store, including data that is not written to disk yet. Cheap. For new rows
-     * that cannot be compressed, it is one to three times their length. An empty store counts less than 52 KiB, even if
-     * the engine has preallocated more.
+     * that cannot be compressed, it is one to three times their length, also if they have equal values. An empty store
+     * counts less than 52 KiB, even if the engine has preallocated more.
      *
      * @return size in bytes
      */
@@ -174,7 +176,8 @@ public interface StorageEngine extends StorageReader, AutoCloseable {
     }
 
     /**
-     * Returns the approximate size of the live rows without compression, as in a snapshot. Cheap.
+     * Returns the approximate size of the live rows without compression, as in a snapshot. Cheap. An engine that
+     * compresses must override it.
      *
      * @return size in bytes; {@link #sizeInUse()} by default
      */

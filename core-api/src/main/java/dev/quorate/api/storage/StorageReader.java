@@ -13,7 +13,7 @@ public interface StorageReader {
     int READ_AHEAD_BYTES = 512 << 10;
 
     /**
-     * Reads a row.
+     * Reads a row. The key may be empty.
      *
      * @return the value, or null if the row does not exist
      * @throws StorageException if the storage fails

@@ -42,7 +42,7 @@ final class StorageCommands {
                                                 "from",
                                                 "",
                                                 "expected current engine; the command fails if the store uses another one"),
-                                        Flag.string("to", "", "new engine: rocksdb, h2 or bbolt")
+                                        Flag.string("to", "", "new engine: rocksdb, h2, bbolt or one in lib/ext")
                                                 .mandatory(),
                                         Flag.bool("dry-run", "verify the checksums without changing anything"))
                                 .runs(StorageCommands::convert));

@@ -251,8 +251,9 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
         assertThat(BATCHES.check(engine)).isEqualTo(300);
     }
 
+    /** Finds the value in the files, so an engine that encrypts it overrides this test. */
     @Test
-    void reportsFlippedBitsInRowsAsChecksumFailures() throws IOException {
+    protected void reportsFlippedBitsInRowsAsChecksumFailures() throws IOException {
         byte[] value = new byte[1 << 16];
         new Random(1).nextBytes(value);
         engine.write(new WriteBatch().put(NumberedBatches.ROWS, Bytes.utf8("key"), Bytes.wrap(value)), 1);
@@ -401,7 +402,7 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
             }
             engine = open();
             assertThat(BATCHES.check(engine)).as("seed %d", seed).isGreaterThanOrEqualTo(flushed);
-            assertThat(engine.durableMark()).as("seed %d", seed).isGreaterThanOrEqualTo(flushed);
+            assertThat(engine.durableMark()).as("seed %d", seed).isEqualTo(BATCHES.check(engine));
             engine.close();
         }
     }
