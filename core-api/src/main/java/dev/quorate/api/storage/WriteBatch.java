@@ -94,8 +94,14 @@ public final class WriteBatch {
 
     /** Passes all changes to a visitor, in order. */
     public void forEach(Visitor visitor) {
-        int at = 0;
-        for (int i = 0; i < size; i++) {
+        forEachSince(0, 0, visitor);
+    }
+
+    /** Passes the changes that were added since {@link #size} and {@link #sizeBytes} returned these values. */
+    @API(status = API.Status.INTERNAL)
+    public void forEachSince(int earlierSize, int earlierBytes, Visitor visitor) {
+        int at = earlierBytes;
+        for (int i = earlierSize; i < size; i++) {
             Bucket bucket = buckets[i];
             long head = entries[2 * i];
             int keyLength = (int) (head >>> 1);

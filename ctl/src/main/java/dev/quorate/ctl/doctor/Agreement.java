@@ -4,9 +4,12 @@ package dev.quorate.ctl.doctor;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds members whose answers contradict each other. */
 final class Agreement {
@@ -77,6 +81,9 @@ final class Agreement {
      *     since, so one with a lower revision has different data
      */
     Set<Long> data(long revision) {
+        if (writesDiffer()) {
+            return Set.of();
+        }
         Map<Long, Long> revisions = new LinkedHashMap<>();
         survey.reached.forEach((id, source) -> revisions.put(id, source.revision()));
         revisions.values().removeIf(one -> one == 0);
@@ -95,6 +102,49 @@ final class Agreement {
                         CHOOSE));
         survey.reached.values().forEach(source -> source.gaps().remove(Check.HASHES));
         return Set.of();
+    }
+
+    /**
+     * Reports what the members have found by comparing their writes, and returns whether there is anything. A member is
+     * to be replaced only if it is outvoted, takes part in each difference, and the others have a quorum and one hash.
+     */
+    private boolean writesDiffer() {
+        Map<Long, List<Problem>> reports = new LinkedHashMap<>();
+        survey.reached
+                .keySet()
+                .forEach(
+                        id -> reports.put(id, survey.take(id, ProblemCode.HASHES_OUTVOTED, ProblemCode.HASHES_DIFFER)));
+        List<Problem> all = reports.values().stream().flatMap(List::stream).toList();
+        if (all.isEmpty()) {
+            return false;
+        }
+        survey.reached.values().forEach(source -> source.gaps().remove(Check.HASHES, EtcdError.FUTURE_REV.text()));
+        for (Problem verdict : all) {
+            if (ProblemCode.HASHES_OUTVOTED.is(verdict) && verdict.subject().matches("[0-9a-f]{1,16}")) {
+                long odd = Long.parseUnsignedLong(verdict.subject(), 16);
+                boolean alone = reports.entrySet().stream()
+                        .allMatch(own -> own.getValue().stream()
+                                .allMatch(one -> one.subject().equals(verdict.subject())
+                                        || (own.getKey() == odd && ProblemCode.HASHES_DIFFER.is(one))));
+                if (alone && survey.hasQuorumWithout(odd) && !hashesDifferWithout(odd)) {
+                    String remedy = "replace this member: " + survey.replacement(odd);
+                    findings.problem(Check.HASHES, survey.name(odd), verdict.cause(), remedy);
+                    return true;
+                }
+            }
+        }
+        reports.forEach(
+                (id, own) -> own.forEach(one -> findings.problem(Check.HASHES, survey.name(id), one.cause(), CHOOSE)));
+        return true;
+    }
+
+    private boolean hashesDifferWithout(long id) {
+        Map<Long, Long> byCompaction = new HashMap<>();
+        return survey.reached.entrySet().stream()
+                .filter(one -> one.getKey() != id)
+                .flatMap(one -> Stream.ofNullable(one.getValue().hash()))
+                .anyMatch(one ->
+                        byCompaction.computeIfAbsent(one.compactRevision(), first -> (long) one.hash()) != one.hash());
     }
 
     /**

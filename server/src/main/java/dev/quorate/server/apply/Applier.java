@@ -21,6 +21,7 @@ import dev.quorate.schema.CommandCost;
 import dev.quorate.schema.CommandHeader;
 import dev.quorate.schema.CommandStage;
 import dev.quorate.schema.Commands;
+import dev.quorate.server.digest.WriteSums;
 import dev.quorate.server.replication.AppliedWaits;
 import dev.quorate.server.replication.AppliedWithFailureException;
 import dev.quorate.server.replication.CommandProposal;
@@ -73,6 +74,7 @@ public final class Applier implements StateMachine {
     private final KeyMemory memory;
     private final SnapshotTransfer transfer;
     private final Stopwatch commits;
+    private final WriteSums sums = new WriteSums();
     private final WriteBatch batch = new WriteBatch();
     private final List<Proposal<?>> appliedProposals = new ArrayList<>();
     private final List<Long> rejectedConfChanges = new ArrayList<>();
@@ -126,6 +128,10 @@ public final class Applier implements StateMachine {
         this.commits = commits;
     }
 
+    public WriteSums sums() {
+        return sums;
+    }
+
     /** Sets the pending proposals. Until then, each entry is treated as proposed by another member. */
     public void setProposals(Proposals own) {
         proposals = own;
@@ -152,7 +158,11 @@ public final class Applier implements StateMachine {
         synchronized (this) {
             writer.begin(batch);
             do {
-                apply(entries.get(next++));
+                Entry entry = entries.get(next++);
+                int size = batch.size();
+                int bytes = batch.sizeBytes();
+                apply(entry);
+                sums.add(entry.index(), batch, size, bytes);
             } while (next < entries.size() && batch.sizeBytes() < BATCH_BYTES_MAX);
             Entry last = entries.get(next - 1);
             batch.put(Buckets.META, Buckets.CONSISTENT_INDEX, Buckets.longBytes(last.index()));

@@ -9,6 +9,7 @@ import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.DifferencesFile;
 import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.feature.RestoredMember;
@@ -124,6 +125,8 @@ final class OpenedMember implements StartupSequence.Opened {
         member.stallDetector().watch("raft_ticks", machine.threads().ticks());
         parts.own(member::stop);
         parts.own(ports.environment().problems());
+        DataDir data = stored.dataDir();
+        member.compareWrites(data == null ? new DifferencesFile(null) : data.differences());
         MemberProblems.watch(
                 member, ports.environment(), volume.freeBytes(), volume.reserveBytes(), machine.peerProblems());
         for (MemberFeature feature : lifecycle.features()) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.datadir;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
@@ -40,6 +41,7 @@ import org.slf4j.Logger;
  * DATA/member/store-NAME/   the store of another engine
  * DATA/member/key-index     the saved key index of a large store
  * DATA/member/history       the timeline of the log
+ * DATA/member/differences   the peers that have written other rows than this member, if any
  * DATA/member/had-log       empty; shows that a member has run with a log, wherever that is
  * DATA/member/split-brain   empty; the member does not start, see {@code LostDataGuard}
  * DATA/member/LOCK          locked while a process runs on it
@@ -261,6 +263,10 @@ public final class DataDir implements AutoCloseable {
         return new TimelineFile(member);
     }
 
+    public DifferencesFile differences() {
+        return new DifferencesFile(member);
+    }
+
     /** Returns the file of the saved key index. */
     public IndexFile indexFile() {
         return new KeyIndexFile(member);
@@ -270,6 +276,7 @@ public final class DataDir implements AutoCloseable {
     public void clear() {
         try {
             indexFile().delete();
+            differences().write(Bytes.EMPTY);
             Files.deleteIfExists(splitBrainMark());
             for (String engine : StoreFolders.engines(member)) {
                 StoreFolders.delete(member, engine);

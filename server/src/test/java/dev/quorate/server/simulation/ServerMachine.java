@@ -26,7 +26,9 @@ final class ServerMachine implements StateMachine {
     @Override
     public List<Long> apply(List<Entry> entries) {
         process.requireAlive();
-        return member.apply(entries);
+        WrongWrite plant = process.world().wrongWrite();
+        return member.apply(
+                entries.stream().map(one -> plant.alter(process, one)).toList());
     }
 
     @Override
@@ -62,6 +64,7 @@ final class ServerMachine implements StateMachine {
     @Override
     public void installSnapshot(Snapshot snapshot) {
         process.survive();
+        process.world().wrongWrite().installed(process);
         process.replacing(true);
         try {
             member.installSnapshot(snapshot);

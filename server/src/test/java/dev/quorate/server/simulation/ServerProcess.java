@@ -4,6 +4,7 @@ package dev.quorate.server.simulation;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.problem.Problem;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.node.RaftNode;
@@ -49,6 +50,7 @@ final class ServerProcess extends SimulatedProcess {
     private final SimulatedTimer ticks;
     private final List<Runnable> pool = new ArrayList<>();
     private final SimulatedCalls calls;
+    private final ProblemList problems = new ProblemList(new SystemClock(), Metrics.NONE);
     private final Set<Long> refused = new TreeSet<>();
     private @Nullable SimulatedEngine engine;
     private @Nullable StoredRows stored;
@@ -99,7 +101,7 @@ final class ServerProcess extends SimulatedProcess {
                                 null,
                                 this::failed,
                                 new MemoryBudget(1L << 30),
-                                new ProblemList(new SystemClock(), Metrics.NONE)),
+                                problems),
                         store,
                         received,
                         new Peers(transport, calls),
@@ -118,6 +120,7 @@ final class ServerProcess extends SimulatedProcess {
                     content, log, settings.limits(), applied, CompletableFuture.completedFuture(null));
             node = started;
             assembly.join(started);
+            restored.compareWrites(world.wrongWrite().fileOf(memberId()));
             restored.publish().thenRun(() -> published = true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -198,6 +201,10 @@ final class ServerProcess extends SimulatedProcess {
 
     Member member() {
         return Objects.requireNonNull(member);
+    }
+
+    List<Problem> problems() {
+        return problems.poll();
     }
 
     Services services() {

@@ -51,6 +51,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
     private final Map<Long, ServerMember> members = new TreeMap<>(Long::compareUnsigned);
     private final List<ServerMember> all = new ArrayList<>();
     private final ServerRules rules = new ServerRules();
+    private final WrongWrite wrongWrite = new WrongWrite(rules);
     private final Tally tally = new Tally();
     private final Revisions revisions = new Revisions(rules);
     private final SimulatedNetwork network = new SimulatedNetwork(this, rules, members);
@@ -70,6 +71,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
     private boolean crashing;
     private final boolean changing;
     private final boolean hanging;
+    private final boolean planting;
     private final int faultsApart; // only one of so many faults and repairs happens, so that each state lasts longer
     private final int lossPercent;
     private final int repeatPercent;
@@ -118,6 +120,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         planned = plans ? new PlannedChanges(this, settings, all, kv, client) : null;
         watches = new WatchClients(this);
         hanging = count == 0 && !recipes && !changing; // so that a majority of the members stays healthy
+        planting = count == 0 && !recipes && seed % 2 != 0;
         lossPercent = partitioned ? dice(6) : 0;
         repeatPercent = partitioned && !recipes ? dice(6) : 0;
         network.faults(lossPercent, repeatPercent, partitioned);
@@ -228,6 +231,11 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
     @Override
     public LeaseClients leases() {
         return leases;
+    }
+
+    @Override
+    public WrongWrite wrongWrite() {
+        return wrongWrite;
     }
 
     WatchClients watches() {
@@ -440,6 +448,9 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         if (life == null || !life.isUp()) {
             return null;
         }
+        if (planting && dice(200) == 0) {
+            wrongWrite.plant(life, someMember().id());
+        }
         int dice = dice(100);
         if (applications != null) {
             if (dice < 16) {
@@ -618,6 +629,11 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         await("all watchers receive all events after repair", () -> watches.finish(anyUp()));
         await("leases expire without renewal", this::hasNoLeases);
         await("all members converge after repair", this::agrees);
+        await(
+                "a wrong write is reported",
+                () -> wrongWrite.isReported(present().stream()
+                        .flatMap(one -> Stream.ofNullable(one.life()))
+                        .toList()));
         note(revisions.last(), nanos);
     }
 

@@ -25,4 +25,6 @@ interface ServerWorld extends Chance {
     Revisions revisions();
 
     LeaseClients leases();
+
+    WrongWrite wrongWrite();
 }

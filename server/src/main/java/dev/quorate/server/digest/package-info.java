@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/**
+ * Notices members that write different rows for the same entries, without reading stored data.
+ *
+ * <p>The apply thread feeds {@link dev.quorate.server.digest.WriteSums}, and
+ * {@link dev.quorate.server.digest.WriteComparison} compares them with those of the peers. ADR 0045 has the rules.
+ */
+@NullMarked
+package dev.quorate.server.digest;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,253 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.digest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.problem.Problem;
+import dev.quorate.api.seed.TestSeed;
+import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.raft.spi.PeerCallException;
+import dev.quorate.raft.spi.PeerCalls;
+import dev.quorate.schema.Buckets;
+import dev.quorate.server.datadir.DifferencesFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Members apply one log at their own pace, restart, install snapshots and lose calls. In half of the runs one of them
+ * writes a wrong row, and an operator then replaces it.
+ */
+class WriteComparisonModelTest {
+    private final Map<Long, Node> nodes = new TreeMap<>();
+    private final Set<Long> removed = new HashSet<>();
+    private final List<Runnable> delayed = new ArrayList<>();
+    private Random random = new Random(0);
+    private boolean faults;
+    private long victim;
+    private long wrongIndex;
+
+    private final class Node implements PeerCalls, WriteComparison.Storage {
+        final long id;
+        final boolean older;
+        Bytes file = Bytes.EMPTY;
+        long applied;
+        WriteSums sums = new WriteSums();
+        Handler handler = request -> new CompletableFuture<>();
+        WriteComparison comparison;
+
+        Node(long id, boolean older, long applied) {
+            this.id = id;
+            this.older = older;
+            this.applied = applied;
+            comparison = start();
+        }
+
+        WriteComparison start() {
+            sums = new WriteSums(8, 4, 64);
+            Supplier<Map<Long, String>> names =
+                    () -> nodes.keySet().stream().collect(Collectors.toMap(one -> one, one -> "m" + one));
+            comparison = new WriteComparison(
+                    sums, new WriteComparison.Cluster(7, id, names, removed::contains), this, Metrics.NONE);
+            comparison.start(this, Runnable::run);
+            return comparison;
+        }
+
+        /** A batch has several entries, and rows that depend on the member. */
+        void applyUpTo(long index) {
+            WriteBatch batch = new WriteBatch();
+            while (applied < index) {
+                applied++;
+                int size = batch.size();
+                int bytes = batch.sizeBytes();
+                boolean wrong = id == victim && applied == wrongIndex;
+                Bytes key = Buckets.longBytes(applied);
+                batch.put(Buckets.META, Buckets.TERM, Buckets.longBytes(id));
+                batch.put(Buckets.LEASE, key, Buckets.longBytes(id));
+                switch (wrong ? (int) (wrongIndex % 3) : -1) {
+                    case 0 -> batch.put(Buckets.KEY, key, Bytes.utf8("wrong"));
+                    case 1 -> batch.put(Buckets.KEY, key, key).delete(Buckets.LEASE, key);
+                    case 2 -> {} // a lost write
+                    default -> batch.put(Buckets.KEY, key, key);
+                }
+                sums.add(applied, batch, size, bytes);
+            }
+        }
+
+        List<String> problems() {
+            return comparison.problems().stream()
+                    .map(one -> one.code() + " " + one.subject())
+                    .toList();
+        }
+
+        @Override
+        public CompletionStage<Bytes> call(long memberId, String name, Bytes request, long timeoutNanos) {
+            Node peer = Objects.requireNonNull(nodes.get(memberId));
+            if (peer.older || (faults && random.nextInt(3) == 0)) {
+                return CompletableFuture.failedFuture(
+                        new PeerCallException(PeerCallException.Reason.NOT_HANDLED, name));
+            }
+            WriteComparison caller = comparison;
+            CompletableFuture<Bytes> late = new CompletableFuture<>();
+            Bytes response = peer.handler.answer(request).toCompletableFuture().join();
+            delayed.add(() -> {
+                if (comparison == caller) {
+                    late.complete(response);
+                }
+            });
+            return late;
+        }
+
+        @Override
+        public void handle(String name, Handler next) {
+            handler = next;
+        }
+
+        @Override
+        public Bytes read() {
+            return file;
+        }
+
+        @Override
+        public void write(Bytes content) {
+            if (faults && random.nextInt(3) == 0) {
+                throw new UncheckedIOException(new IOException("No space left on device"));
+            }
+            file = content;
+        }
+    }
+
+    private void found(int round, boolean withOlder) {
+        random = new Random(TestSeed.VALUE + round);
+        nodes.clear();
+        removed.clear();
+        delayed.clear();
+        victim = 0;
+        int size = 3 + random.nextInt(3);
+        for (long id = 1; id <= size; id++) {
+            nodes.put(id, new Node(id, withOlder && id == size, 0));
+        }
+    }
+
+    private void run(int steps, boolean restarts) {
+        faults = true;
+        for (int step = 0; step < steps; step++) {
+            Node node = List.copyOf(nodes.values()).get(random.nextInt(nodes.size()));
+            int dice = random.nextInt(20);
+            if (dice < 8) {
+                node.applyUpTo(node.applied + random.nextInt(12));
+            } else if (dice < 13 && !node.older) {
+                node.comparison.compare();
+            } else if (dice < 18 && !delayed.isEmpty()) {
+                delayed.remove(random.nextInt(delayed.size())).run();
+            } else if (dice == 18 && restarts) {
+                node.applied = Math.max(0, node.applied - random.nextInt(10)); // it replays what was not durable
+                node.start();
+            } else if (restarts) {
+                node.applied += random.nextInt(10); // a snapshot
+            }
+        }
+        faults = false;
+    }
+
+    /** All members reach one entry, and the cluster is idle. */
+    private long settle() {
+        long last =
+                nodes.values().stream().mapToLong(node -> node.applied).max().orElseThrow() + 1;
+        nodes.values().forEach(node -> node.applyUpTo(last));
+        for (int round = 0; round < 4; round++) {
+            nodes.values().stream().filter(node -> !node.older).forEach(node -> node.comparison.compare());
+            while (!delayed.isEmpty()) {
+                delayed.remove(0).run();
+            }
+        }
+        return last;
+    }
+
+    @Test
+    void membersThatWriteTheSameReportNothing() {
+        for (int round = 0; round < 100; round++) {
+            found(round, round % 2 == 0);
+            run(600, true);
+            settle();
+            assertThat(nodes.values())
+                    .as("round %d", round)
+                    .allMatch(node -> node.problems().isEmpty() && node.file.isEmpty());
+        }
+    }
+
+    @Test
+    void aWrongWriteIsReportedAcrossRestartsUntilItsMemberIsReplaced() {
+        for (int round = 0; round < 100; round++) {
+            found(round, false);
+            victim = 1 + random.nextInt(nodes.size());
+            wrongIndex = 1 + random.nextInt(40);
+            run(random.nextInt(100), false);
+            Node odd = Objects.requireNonNull(nodes.get(victim));
+            odd.applyUpTo(wrongIndex);
+            settle();
+            run(50, true);
+            nodes.values().forEach(Node::start);
+            long last = settle();
+            for (Node node : nodes.values()) {
+                if (node == odd) {
+                    assertThat(node.problems()).as("round %d", round).isNotEmpty();
+                } else {
+                    assertThat(node.problems()).as("round %d", round).containsExactly("hashes.outvoted " + victim);
+                }
+            }
+
+            nodes.remove(victim);
+            long next = round % 2 == 0 ? victim : 9; // a restore keeps the ID
+            if (next != victim) {
+                removed.add(victim);
+            }
+            victim = 0;
+            nodes.put(next, new Node(next, false, last));
+            settle();
+            assertThat(nodes.values())
+                    .as("round %d", round)
+                    .allMatch(node -> node.problems().isEmpty() && node.file.isEmpty());
+        }
+    }
+
+    @Test
+    void namesTheEntryAndOutvotesNoOneWithoutAMajority() {
+        found(0, false);
+        nodes.keySet().retainAll(Set.of(1L, 2L));
+        nodes.put(3L, new Node(3, true, 0));
+        victim = 2;
+        wrongIndex = 3;
+        nodes.values().forEach(node -> node.applyUpTo(4));
+        settle();
+        assertThat(Objects.requireNonNull(nodes.get(1L)).comparison.problems())
+                .extracting(Problem::code, Problem::cause)
+                .containsExactly(tuple("hashes.differ", "for entry 3 of the log, m2 has written other data than m1"));
+    }
+
+    @Test
+    void opensTheFirstFormatOfTheFile(@TempDir Path member) throws IOException {
+        Files.write(member.resolve("differences"), HexFormat.of().parseHex("0a0c080210041805200628033001a4f26143"));
+        assertThat(Difference.decodeAll(new DifferencesFile(member).read()))
+                .containsExactly(new Difference(2, 4, 5, 6, Set.of(3L), true));
+    }
+}

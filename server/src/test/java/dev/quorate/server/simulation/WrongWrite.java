@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.server.digest.WriteComparison;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Checks the comparison of writes. In some runs, one member applies one entry wrongly: it adds another role than its
+ * peers, which no other rule looks at. No other run may report a difference.
+ */
+final class WrongWrite {
+    private static final String RIGHT = "the-right-role";
+    private static final String WRONG = "the-wrong-role";
+
+    private final ServerRules rules;
+    private final Set<ServerProcess> witnesses = new HashSet<>(); // have applied the entry, and no snapshot since
+    private final Map<Long, Bytes> files = new HashMap<>();
+    private long victim;
+    private long index;
+    private boolean happened;
+
+    WrongWrite(ServerRules rules) {
+        this.rules = rules;
+    }
+
+    /** Proposes the entry, until one attempt is applied. */
+    void plant(ServerProcess through, long wrongMember) {
+        if (index == 0) {
+            victim = wrongMember;
+            var unused = through.services().auth().roleAdd(RIGHT);
+        }
+    }
+
+    /** Returns the entry as a process applies it. */
+    Entry alter(ServerProcess process, Entry entry) {
+        String data = new String(entry.data().toArray(), StandardCharsets.ISO_8859_1);
+        if (!data.contains(RIGHT)) {
+            return entry;
+        }
+        index = index == 0 ? entry.index() : index;
+        if (entry.index() == index) {
+            witnesses.add(process);
+        }
+        if (process.memberId() != victim) {
+            return entry;
+        }
+        happened = true;
+        byte[] wrong = data.replace(RIGHT, WRONG).getBytes(StandardCharsets.ISO_8859_1);
+        return new Entry(entry.term(), entry.index(), entry.type(), Bytes.wrap(wrong));
+    }
+
+    void installed(ServerProcess process) {
+        witnesses.remove(process);
+    }
+
+    WriteComparison.Storage fileOf(long member) {
+        return new WriteComparison.Storage() {
+            @Override
+            public Bytes read() {
+                return files.getOrDefault(member, Bytes.EMPTY);
+            }
+
+            @Override
+            public void write(Bytes content) {
+                rules.require(happened, "members that write the same report no difference", Long.toHexString(member));
+                files.put(member, content);
+            }
+        };
+    }
+
+    /** Returns whether each running member that has applied the entry reports it, if it is wrong on one of them. */
+    boolean isReported(List<ServerProcess> running) {
+        List<ServerProcess> applied =
+                running.stream().filter(witnesses::contains).toList();
+        if (applied.size() < 2 || applied.stream().noneMatch(one -> one.memberId() == victim)) {
+            return true;
+        }
+        return applied.stream()
+                .allMatch(one -> one.problems().stream()
+                        .anyMatch(problem -> problem.code().startsWith("hashes.")
+                                && (one.memberId() == victim
+                                        || problem.subject().equals(Long.toHexString(victim)))));
+    }
+}
