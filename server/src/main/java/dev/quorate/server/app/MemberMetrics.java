@@ -33,6 +33,11 @@ final class MemberMetrics {
     }
 
     void register(Metrics metrics) {
+        // Only an engine that commits small batches, as etcd does, adds samples.
+        var unused = metrics.histogram(
+                "etcd_disk_backend_commit_duration_seconds",
+                "The latency distributions of commit called by backend.",
+                Metrics.exponentialBuckets(0.001, 2, 14));
         raft(metrics);
         storage(metrics);
         metrics.gauge(

@@ -30,7 +30,6 @@ import dev.quorate.server.replication.MembershipProposal;
 import dev.quorate.server.replication.Proposal;
 import dev.quorate.server.replication.Proposals;
 import dev.quorate.server.replication.RequestTimes;
-import dev.quorate.server.runtime.Stopwatch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -73,7 +72,6 @@ public final class Applier implements StateMachine {
     private final RequestTimes times;
     private final KeyMemory memory;
     private final SnapshotTransfer transfer;
-    private final Stopwatch commits;
     private final WriteSums sums = new WriteSums();
     private final WriteBatch batch = new WriteBatch();
     private final List<Proposal<?>> appliedProposals = new ArrayList<>();
@@ -112,8 +110,7 @@ public final class Applier implements StateMachine {
             CommandStage commands,
             MembershipApplier members,
             ApplyListeners listeners,
-            SnapshotTransfer transfer,
-            Stopwatch commits) {
+            SnapshotTransfer transfer) {
         this.engine = engine;
         this.confState = SnapshotTransfer.confState(engine);
         this.writer = writer;
@@ -125,7 +122,6 @@ public final class Applier implements StateMachine {
         this.times = listeners.times();
         this.memory = listeners.memory();
         this.transfer = transfer;
-        this.commits = commits;
     }
 
     public WriteSums sums() {
@@ -293,7 +289,7 @@ public final class Applier implements StateMachine {
 
     @Override
     public void flush() {
-        commits.time(engine::flush);
+        engine.flush();
     }
 
     @Override

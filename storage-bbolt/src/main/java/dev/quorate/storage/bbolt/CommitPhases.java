@@ -26,12 +26,17 @@ final class CommitPhases {
 
     private final Clock clock;
     private final Metrics.Histogram[] seconds = new Metrics.Histogram[Phase.values().length];
+    private final Metrics.Histogram totalSeconds;
     private final long[] nanos = new long[Phase.values().length];
     private Phase running = Phase.SPILL;
     private long sinceNanos;
 
     CommitPhases(Clock clock, Metrics metrics) {
         this.clock = clock;
+        totalSeconds = metrics.histogram(
+                "etcd_disk_backend_commit_duration_seconds",
+                "The latency distributions of commit called by backend.",
+                Metrics.exponentialBuckets(0.001, 2, 14));
         for (Phase phase : Phase.values()) {
             String name = phase.name().toLowerCase(Locale.ROOT);
             seconds[phase.ordinal()] = metrics.histogram(
@@ -70,6 +75,7 @@ final class CommitPhases {
     /** Records a commit that has succeeded. */
     void finish() {
         enter(Phase.SPILL);
+        totalSeconds.observe(Arrays.stream(nanos).sum() / NANOS_PER_SECOND);
         for (int phase = 0; phase < nanos.length; phase++) {
             seconds[phase].observe(nanos[phase] / NANOS_PER_SECOND);
         }

@@ -65,6 +65,7 @@ final class CommitPhasesTest {
         assertThat(observed("rebalance")).containsExactly(1.0);
         assertThat(observed("spill")).containsExactly(2.0);
         assertThat(observed("write")).containsExactly(1.0);
+        assertThat(observed.get("etcd_disk_backend_commit_duration_seconds")).containsExactly(4.0);
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -153,6 +154,75 @@ class MetricsIT {
         assertThat(provided.keySet())
                 .doesNotContainAnyElementsOf(
                         listed(note -> note.startsWith(ABSENT)).keySet());
+    }
+
+    /** Returns the counters and histograms that a load over gRPC moves, and those that one over the gateway moves. */
+    private Set<String> moved(Path program, String... flags) throws IOException, InterruptedException {
+        Path folder = Files.createTempDirectory(work, "cluster");
+        try (ClusterProcess cluster = ClusterProcess.onLoopback(folder, List.of(program), flags)) {
+            Member member = cluster.member(0);
+            Set<String> moved = new TreeSet<>();
+            Map<String, Double> before = totals(member);
+            for (String line : List.of("put a 1", "get a", "del a", "lease grant 600", "compaction 2 --physical")) {
+                ClusterProcess.retryUntilSuccess(() -> member.etcdctl(line.split(" ")));
+            }
+            before = addMoved("gRPC", member, before, moved);
+            post(member, "kv/put", "{'key':'YQ=='}");
+            post(member, "kv/range", "{'key':'YQ=='}");
+            post(member, "kv/txn", "{'success':[{'request_delete_range':{'key':'YQ=='}}]}");
+            post(member, "lease/grant", "{'ID':7,'TTL':600}");
+            post(member, "lease/keepalive", "{'ID':7}");
+            post(member, "lease/revoke", "{'ID':7}");
+            addMoved("gateway", member, before, moved);
+            return moved;
+        }
+    }
+
+    private static Map<String, Double> addMoved(
+            String load, Member member, Map<String, Double> before, Set<String> moved) {
+        String commits = "etcd_disk_backend_commit_duration_seconds_count";
+        Conditions.await("a commit", () -> !Objects.equals(totals(member).get(commits), before.get(commits)));
+        Map<String, Double> after = totals(member);
+        after.forEach((name, total) -> {
+            if (total > before.getOrDefault(name, 0.0)) {
+                moved.add(load + ": " + name);
+            }
+        });
+        return after;
+    }
+
+    private static Map<String, Double> totals(Member member) {
+        Map<String, Double> totals = new TreeMap<>();
+        Set<String> counted = new TreeSet<>();
+        for (String line : get(member, "/metrics").lines().toList()) {
+            String[] words = line.split("[ {]");
+            if (line.matches("# TYPE (etcd|grpc)_\\w+ (counter|histogram)")) {
+                counted.add(words[2] + (words[3].equals("counter") ? "" : "_count"));
+            } else if (counted.contains(words[0])) {
+                totals.merge(words[0], Double.parseDouble(words[words.length - 1]), Double::sum);
+            }
+        }
+        return totals;
+    }
+
+    private static void post(Member member, String path, String body) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + member.endpoint() + "/v3/" + path))
+                .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+                .build();
+        assertThat(HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                        .join()
+                        .statusCode())
+                .as(path)
+                .isEqualTo(200);
+    }
+
+    @Test
+    void theSameLoadMovesTheSameMetricsAsInRealEtcd() throws IOException, InterruptedException {
+        Set<String> real = moved(TestPrograms.etcdProgramOrSkip("etcd"), "--metrics=extensive");
+        Set<String> absent = listed(note -> note.startsWith(ABSENT)).keySet();
+        real.removeIf(one -> absent.contains(one.replaceAll("^\\w+: |_count$", "")));
+        assertThat(moved(TestPrograms.quorate(), "--metrics=extensive", "--storage=bbolt"))
+                .containsExactlyInAnyOrderElementsOf(real);
     }
 
     /** Shows that the list is complete. */

@@ -20,8 +20,11 @@ public final class RpcCounters {
     private static final double[] SECONDS = {.005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10};
 
     private final Metrics.Counter started;
+    private final Metrics.Counter withoutVersion;
     private final Metrics.Counter received;
     private final Metrics.Counter sent;
+    private final Metrics.Counter receivedBytes;
+    private final Metrics.Counter sentBytes;
     private final Metrics.Counter[] handled; // indexed by the number of the status code
     private final Metrics.@Nullable Histogram seconds;
 
@@ -37,12 +40,17 @@ public final class RpcCounters {
     public RpcCounters(Metrics metrics, boolean durations, String type, String service, String method) {
         String[] labels = {"grpc_type", type, "grpc_service", service, "grpc_method", method};
         started = metrics.counter("grpc_server_started_total", "Total number of RPCs started on the server.", labels);
+        withoutVersion = clientRequests(metrics, type.equals("unary") ? type : "stream", "unknown");
         received = metrics.counter(
                 "grpc_server_msg_received_total",
                 "Total number of RPC stream messages received on the server.",
                 labels);
         sent = metrics.counter(
                 "grpc_server_msg_sent_total", "Total number of gRPC stream messages sent by the server.", labels);
+        receivedBytes = metrics.counter(
+                "etcd_network_client_grpc_received_bytes_total",
+                "The total number of bytes received from grpc clients.");
+        sentBytes = sentBytes(metrics);
         handled = Arrays.stream(StatusCode.values())
                 .map(code -> handled(metrics, labels, code))
                 .toArray(Metrics.Counter[]::new);
@@ -77,6 +85,23 @@ public final class RpcCounters {
                 rpc.name().substring(slash + 1));
     }
 
+    /** Returns the counter of the bytes that all RPCs have sent. */
+    public static Metrics.Counter sentBytes(Metrics metrics) {
+        return metrics.counter(
+                "etcd_network_client_grpc_sent_bytes_total", "The total number of bytes sent to grpc clients.");
+    }
+
+    /** Returns the counter of the calls of a type, {@code unary} or {@code stream}, from clients of an API version. */
+    public static Metrics.Counter clientRequests(Metrics metrics, String type, String version) {
+        return metrics.counter(
+                "etcd_server_client_requests_total",
+                "The total number of client requests per client version.",
+                "type",
+                type,
+                "client_api_version",
+                version);
+    }
+
     private static Metrics.Counter handled(Metrics metrics, String[] labels, StatusCode code) {
         String[] more = Arrays.copyOf(labels, labels.length + 2);
         more[labels.length] = "grpc_code";
@@ -104,6 +129,12 @@ public final class RpcCounters {
         started.add(1);
     }
 
+    /** Counts a call that has started, also among those of clients with an unknown API version. */
+    public void startedWithoutVersion() {
+        started();
+        withoutVersion.add(1);
+    }
+
     /** Counts a received message. */
     public void received() {
         received.add(1);
@@ -112,6 +143,16 @@ public final class RpcCounters {
     /** Counts a sent message. */
     public void sent() {
         sent.add(1);
+    }
+
+    /** Counts the length of a received message in protobuf. */
+    public void addReceivedBytes(long bytes) {
+        receivedBytes.add(bytes);
+    }
+
+    /** Counts the length of a sent message in protobuf. */
+    public void addSentBytes(long bytes) {
+        sentBytes.add(bytes);
     }
 
     /** Counts a call that has ended. */

@@ -35,8 +35,6 @@ final class CallCounters implements ServerInterceptor {
 
     private final Metrics metrics;
     private final Map<String, RpcCounters> methods = new ConcurrentHashMap<>();
-    private final Metrics.Counter receivedBytes;
-    private final Metrics.Counter sentBytes;
 
     private final ClientVersionCounters unaryVersions;
     private final ClientVersionCounters streamVersions;
@@ -49,16 +47,6 @@ final class CallCounters implements ServerInterceptor {
         this.monitoring = monitoring;
         unaryVersions = new ClientVersionCounters(metrics, "unary");
         streamVersions = new ClientVersionCounters(metrics, "stream");
-        receivedBytes = metrics.counter(
-                "etcd_network_client_grpc_received_bytes_total",
-                "The total number of bytes received from grpc clients.");
-        sentBytes = sentBytes(metrics);
-    }
-
-    /** Returns the counter of sent bytes, also for calls that write without {@link ServerCall#sendMessage}. */
-    static Metrics.Counter sentBytes(Metrics metrics) {
-        return metrics.counter(
-                "etcd_network_client_grpc_sent_bytes_total", "The total number of bytes sent to grpc clients.");
     }
 
     /** Registers the metrics of a method, so that they are reported as zero before the first call. */
@@ -109,7 +97,7 @@ final class CallCounters implements ServerInterceptor {
         public void onMessage(Q message) {
             call.method.received();
             if (message instanceof Bytes bytes) {
-                receivedBytes.add(bytes.length());
+                call.method.addReceivedBytes(bytes.length());
             }
             try {
                 if (call.span != null && message instanceof Bytes request) {
@@ -172,7 +160,7 @@ final class CallCounters implements ServerInterceptor {
             responded = true;
             method.sent();
             if (message instanceof Bytes bytes) {
-                sentBytes.add(bytes.length());
+                method.addSentBytes(bytes.length());
             }
             super.sendMessage(message);
         }

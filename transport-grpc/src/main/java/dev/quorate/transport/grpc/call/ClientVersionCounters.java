@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc.call;
 
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.wire.rpc.RpcCounters;
 import io.grpc.Metadata;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,13 +34,7 @@ final class ClientVersionCounters {
     }
 
     private Metrics.Counter counter(String version) {
-        return metrics.counter(
-                "etcd_server_client_requests_total",
-                "The total number of client requests per client version.",
-                "type",
-                type,
-                "client_api_version",
-                version);
+        return RpcCounters.clientRequests(metrics, type, version);
     }
 
     void count(Metadata headers) {

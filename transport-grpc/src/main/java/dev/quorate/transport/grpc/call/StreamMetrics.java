@@ -4,6 +4,7 @@ package dev.quorate.transport.grpc.call;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.wire.rpc.RpcCounters;
 
 /**
  * Measures how long watch responses take to be encoded and passed to the connection, and counts streams that fail
@@ -49,7 +50,7 @@ final class StreamMetrics {
     }
 
     Metrics.Counter sentBytes() {
-        return CallCounters.sentBytes(metrics);
+        return RpcCounters.sentBytes(metrics);
     }
 
     long now() {

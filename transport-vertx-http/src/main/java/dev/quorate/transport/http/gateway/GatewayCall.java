@@ -236,6 +236,7 @@ final class GatewayCall {
                     .failed(method.rpc().name(), caller(), message, EtcdError.REQUEST_TOO_LARGE.text());
             throw GatewayStatus.tooLarge(message.length(), settings.messageBytesMax());
         }
+        counters.addReceivedBytes(message.length());
         return message;
     }
 
@@ -318,7 +319,7 @@ final class GatewayCall {
         request.disconnected().thenRun(() -> slot.cancel(false));
         return slot.thenCompose(granted -> {
             startSpan();
-            counters.started();
+            counters.startedWithoutVersion();
             counters.received();
             long startNanos = settings.monitoring().clock().monotonicNanos();
             return attempt(call)
@@ -366,6 +367,7 @@ final class GatewayCall {
     }
 
     private Reply reply(EncodedResponse encoded) {
+        counters.addSentBytes(encoded.lengthBytes());
         if (encoded.lengthBytes() > ResponseMemory.FREE_BYTES || !encoded.isResident()) {
             return new ReplyStream(
                     OK,

@@ -68,7 +68,7 @@ final class GatewayStream {
         return slot.thenCompose(granted -> {
                     hasSlot = true;
                     startNanos = clock.monotonicNanos();
-                    counters.started();
+                    counters.startedWithoutVersion();
                     return start.get();
                 })
                 .thenComposeAsync(this::awaitFirst, loop)

@@ -70,6 +70,7 @@ final class ResponseLines implements Body {
 
     private Bytes line(Bytes response) {
         counters.sent();
+        counters.addSentBytes(response.length());
         JsonText text = new JsonText(2 * response.length() + 128);
         text.raw("{\"result\":");
         JsonMessage.write(type, new ProtoReader(response), text);
