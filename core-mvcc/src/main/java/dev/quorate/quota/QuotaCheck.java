@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apiguardian.api.API;
@@ -110,7 +111,7 @@ public record QuotaCheck(MvccStore store, PrefixUsage usage) {
             Rule rule = entry.getKey().rule();
             Growth growth = entry.getValue();
             Usage used = usage.usage(entry.getKey());
-            if (exceeds(used.keys(), growth.keys(), rule.keysMax())) {
+            if (exceeds(used.keys(), growth.keys(), rule.keysMax() * (growth.small() ? 2 : 1))) {
                 return reject(used, rule.keysMax() + " keys, has " + used.keys(), growth.keys());
             }
             if (exceeds(used.bytes(), growth.bytes(), rule.bytesMax() * (growth.small() ? 2 : 1))) {
@@ -128,7 +129,7 @@ public record QuotaCheck(MvccStore store, PrefixUsage usage) {
 
     private Map<Limit, Growth> growth(ReadView view, RequestOp request) {
         KeySizes sizes = new KeySizes(store);
-        Map<Bytes, Long> after = new TreeMap<>(); // 0 for a deleted key
+        NavigableMap<Bytes, Long> after = new TreeMap<>(); // 0 for a deleted key
         int credits = DELETIONS_MAX;
         for (RequestOp op : request instanceof TxnRequest txn ? TxnExecutor.operations(view, txn) : List.of(request)) {
             if (op instanceof PutRequest put && !put.ignoreValue()) {
@@ -144,14 +145,24 @@ public record QuotaCheck(MvccStore store, PrefixUsage usage) {
         Map<Limit, Growth> growth = new LinkedHashMap<>();
         after.forEach((key, size) -> {
             List<Limit> limits = usage.rules().limitsOf(key);
-            limits.removeIf(limit -> !limit.rule().rejects());
+            Bytes path = QuotaRules.v2PathOf(key);
+            boolean directory = key.at(key.length() - 1) == '/';
+            boolean exempt = path != null && directory && size > 0 && deletesBelow(after, path);
+            limits.removeIf(limit -> exempt || !limit.rule().rejects());
             Stored old = limits.isEmpty() ? null : sizes.find(key, view.revision());
             long added = size - (old == null ? 0 : sizes.read(old));
             int keys = Long.signum(size) - (old == null ? 0 : 1);
-            Growth own = new Growth(keys, added, keys <= 0 && added <= SMALL_UPDATE_BYTES);
+            boolean overwrite = path != null && !directory; // the v2 API notes that in a key of its own
+            Growth own = new Growth(keys, added, overwrite || (keys <= 0 && added <= SMALL_UPDATE_BYTES));
             limits.forEach(limit -> growth.merge(limit, own, Growth::plus));
         });
         growth.values().removeIf(sum -> sum.keys() <= 0 && sum.bytes() <= 0);
         return growth;
+    }
+
+    /** A deletion by the v2 API stores the directories above, if they were only implied by their files. */
+    private static boolean deletesBelow(NavigableMap<Bytes, Long> after, Bytes directory) {
+        Map.Entry<Bytes, Long> first = after.ceilingEntry(directory);
+        return first != null && first.getKey().startsWith(directory) && first.getValue() == 0;
     }
 }

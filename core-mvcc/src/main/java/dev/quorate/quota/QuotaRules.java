@@ -18,9 +18,13 @@ import org.jspecify.annotations.Nullable;
 /** The rules of the prefix quotas, indexed by their prefixes. Immutable. */
 @API(status = API.Status.INTERNAL)
 public final class QuotaRules {
-    public static final QuotaRules NONE = new QuotaRules(List.of());
+    public static final QuotaRules NONE = new QuotaRules(List.of(), List.of());
+
+    /** Precedes the path in the keys in which the v2 API stores directories, and further data of files. */
+    private static final Bytes V2 = Bytes.utf8("_v2");
 
     private final List<Rule> all;
+    private final List<Integer> ambiguousLines;
     private final NavigableMap<Bytes, Node> nodes = new TreeMap<>();
 
     /** A rule as it applies to one prefix: its own, or a child. */
@@ -30,7 +34,8 @@ public final class QuotaRules {
     private record Node(
             Bytes prefix, List<Rule> rules, @Nullable Node parent) {}
 
-    QuotaRules(List<Rule> rules) {
+    QuotaRules(List<Rule> rules, List<Integer> ambiguousLines) {
+        this.ambiguousLines = List.copyOf(ambiguousLines);
         all = List.copyOf(rules);
         for (Rule rule : all.stream().sorted(Comparator.comparing(Rule::prefix)).toList()) {
             Node parent = longestMatch(rule.prefix());
@@ -42,6 +47,11 @@ public final class QuotaRules {
 
     public List<Rule> all() {
         return all;
+    }
+
+    /** Returns the lines whose prefix looks like a list, a pattern or a variable. */
+    public List<Integer> ambiguousLines() {
+        return ambiguousLines;
     }
 
     /** Returns a checksum that ignores order, comments and units; empty without rules. */
@@ -64,8 +74,30 @@ public final class QuotaRules {
         return node;
     }
 
-    /** Returns the limits that a key counts towards. Their prefixes may share the memory of the key. */
+    /** Returns the path that a key of the v2 API's metadata describes; null for other keys. */
+    static @Nullable Bytes v2PathOf(Bytes key) {
+        return key.length() > V2.length() && key.at(V2.length()) == '/' && key.startsWith(V2)
+                ? key.slice(V2.length(), key.length())
+                : null;
+    }
+
+    /**
+     * Returns the limits that a key counts towards. Their prefixes may share the memory of the key. A rule applies a
+     * second time to the v2 API's metadata of its prefix.
+     */
     List<Limit> limitsOf(Bytes key) {
+        List<Limit> limits = literalLimitsOf(key);
+        Bytes path = v2PathOf(key);
+        if (path != null) {
+            for (Limit limit : literalLimitsOf(path)) {
+                limits.add(new Limit(
+                        limit.rule(), key.slice(0, V2.length() + limit.prefix().length())));
+            }
+        }
+        return limits;
+    }
+
+    private List<Limit> literalLimitsOf(Bytes key) {
         List<Limit> limits = new ArrayList<>(2);
         for (Node node = longestMatch(key); node != null; node = node.parent()) {
             for (Rule rule : node.rules()) {

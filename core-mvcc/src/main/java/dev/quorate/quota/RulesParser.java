@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.problem.QuotaReport.Rule;
 import dev.quorate.api.problem.QuotaReport.Usage;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -16,7 +17,8 @@ import java.util.regex.Pattern;
 import org.apiguardian.api.API;
 
 /**
- * Parser of the rules file. Whatever has two readings is an error. The last line shows that the file is complete.
+ * Parser of the rules file. Whatever has two readings is an error, or a warning if a release has accepted it. The last
+ * line shows that the file is complete.
  *
  * <pre>
  * reject prefix     /app/      keys=10000 bytes=100MiB   # a comment
@@ -35,6 +37,7 @@ public final class RulesParser {
     private static final Pattern WORD = Pattern.compile("[^ \t]+");
 
     private final Map<List<?>, Rule> rules = new LinkedHashMap<>();
+    private final List<Integer> ambiguousLines = new ArrayList<>();
     private int line;
 
     private RulesParser() {}
@@ -73,7 +76,7 @@ public final class RulesParser {
         }
         line++;
         require(ended, "the file is incomplete: its last line must be \"end\"");
-        return new QuotaRules(List.copyOf(rules.values()));
+        return new QuotaRules(List.copyOf(rules.values()), ambiguousLines);
     }
 
     private Rule rule(List<String> words) {
@@ -111,6 +114,9 @@ public final class RulesParser {
                 ESCAPE.matcher(word).replaceAll("").chars().allMatch(Usage::isPlain)
                         && !LIMIT.matcher(word).matches(),
                 "expected a prefix, without wildcards or quotes; write a literal * \" ' ` # or \\ as \\xNN");
+        if (word.chars().anyMatch(c -> ",;|{}[]()^$?".indexOf(c) >= 0)) {
+            ambiguousLines.add(line);
+        }
         String bytes = ESCAPE.matcher(word)
                 .replaceAll(escape ->
                         Matcher.quoteReplacement(Character.toString(HexFormat.fromHexDigits(escape.group(), 2, 4))));

@@ -75,7 +75,7 @@ class PrefixUsageTest {
 
     private Bytes someKey() {
         String child = random.nextInt(10) == 0 ? "" : random.nextInt(1 + random.nextInt(30)) + "/";
-        return Bytes.utf8("/a/" + child + random.nextInt(8));
+        return Bytes.utf8((random.nextInt(8) == 0 ? "_v2" : "") + "/a/" + child + random.nextInt(8));
     }
 
     private void put(Bytes key, int bytes) {

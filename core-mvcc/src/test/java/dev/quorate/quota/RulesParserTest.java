@@ -136,4 +136,18 @@ class RulesParserTest {
                         .map(limit -> limit.rule().line())
                         .isEqualTo(lines));
     }
+
+    @Test
+    void namesTheLinesWhosePrefixHasASecondReading() {
+        QuotaRules rules = parse("""
+                reject prefix /app/,/web/ keys=1
+                reject prefix /app/{a,b}/ keys=1
+                reject prefix ^/app/ keys=1
+                reject prefix ${PREFIX}/ keys=1
+                reject prefix /a\\x2cb/ keys=1
+                reject prefix /registry/example.com/a-b_c:d/ keys=1
+                end
+                """);
+        assertThat(rules.ambiguousLines()).containsExactly(1, 2, 3, 4);
+    }
 }

@@ -47,6 +47,7 @@ public final class LeaseCommands {
                                 .flags(Flag.bool("keys", "also print the keys attached to the lease"))
                                 .runs(LeaseCommands::timeToLive),
                         new Command("list", "Lists all leases").runs(LeaseCommands::list),
+                        PruneCommand.create(),
                         new Command("keep-alive <lease id>", "Renews a lease until it is revoked")
                                 .flags(Flag.bool("once", "renew the lease once"))
                                 .runs(LeaseCommands::keepAlive));

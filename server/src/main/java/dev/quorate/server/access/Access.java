@@ -8,6 +8,7 @@ import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.RequestOp;
+import dev.quorate.api.text.AddressText;
 import dev.quorate.auth.AuthState;
 import dev.quorate.auth.Identity;
 import dev.quorate.schema.Command;
@@ -55,6 +56,12 @@ public final class Access implements KeyMemory.Permissions {
 
     public void countRejection(String error, Bytes key) {
         control.clients().rejected(caller, error, key);
+    }
+
+    /** Returns the user of the caller, or its host if it has none. */
+    public String tenant() {
+        String user = control.userOf(caller);
+        return user.isEmpty() ? "host " + AddressText.hostOf(caller.address()) : "user " + user;
     }
 
     public void countGrant() {

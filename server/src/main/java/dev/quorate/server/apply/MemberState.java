@@ -99,7 +99,7 @@ public record MemberState(
                 store,
                 new Quota(quotaBytes, engine::sizeOnDisk, () -> autopilot && !membership.isVoter(settings.memberId())),
                 new KeyMemory(store, lessor, onHeap ? engine::sizeOnDisk : () -> 0, quotaBytes >= 0, budget),
-                new PrefixQuotas(store, environment),
+                new PrefixQuotas(store, lessor, environment),
                 new Compactor(
                         store.writer(),
                         environment.timer(),

@@ -2,12 +2,16 @@
 package dev.quorate.server.apply;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.QuotaReport;
 import dev.quorate.api.problem.QuotaReport.Rule;
 import dev.quorate.api.problem.QuotaReport.Usage;
+import dev.quorate.lease.Lessor;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.mvcc.RevisionChanges;
 import dev.quorate.quota.PrefixUsage;
@@ -35,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class PrefixQuotas {
     private final PrefixUsage usage;
     private final QuotaCheck check;
+    private final LeaseQuota leases;
     private final Executor pool;
     private final Clock clock;
     private final Metrics.Counter rejected;
@@ -44,7 +49,9 @@ public final class PrefixQuotas {
     /** The last write that a rule has rejected. */
     public record Rejected(Usage usage, long nanos) {}
 
-    PrefixQuotas(MvccStore store, Environment environment) {
+    PrefixQuotas(MvccStore store, Lessor lessor, Environment environment) {
+        long keyBytes = environment.memory().share(MemoryBudget.Use.KEYS).limitBytes();
+        leases = new LeaseQuota(lessor, environment.clock(), keyBytes);
         usage = new PrefixUsage(store);
         check = new QuotaCheck(store, usage);
         pool = environment.pools().compaction();
@@ -135,6 +142,26 @@ public final class PrefixQuotas {
                         () -> reads.readRows(
                                 false, "", request, () -> check.rejection(request), () -> check.isShort(request))))
                 .thenCompose(rejection -> rejection.isEmpty() ? proposal.get() : reject(rejection.get()));
+    }
+
+    /** Returns whether so many leases have no key that grants may be rejected. */
+    public boolean limitsLeases() {
+        return hasRules() && leases.isLimiting();
+    }
+
+    /** Proposes the grant of a lease, unless there are rules and its user has too many leases without keys. */
+    public <R> CompletableFuture<R> admitLease(
+            long id, Supplier<String> user, Supplier<CompletableFuture<R>> proposal) {
+        if (!hasRules()) {
+            return proposal.get();
+        }
+        String refusal = leases.refusal(user);
+        if (refusal.isEmpty()) {
+            return proposal.get().whenComplete((granted, failure) -> leases.granted(user, id));
+        }
+        rejected.add(1);
+        String text = QuotaReport.EXCEEDED + refusal + "; reuse or revoke leases, as with \"quoratectl lease prune\"";
+        return CompletableFuture.failedFuture(new EtcdException(StatusCode.FAILED_PRECONDITION, text).unprocessed());
     }
 
     private <R> CompletableFuture<R> reject(QuotaCheck.Rejection rejection) {

@@ -34,7 +34,10 @@ record InProcessCtl(String endpoint, Runnable beforeCall) implements Console.Use
     }
 
     Program run(String line, InputStream input) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        return run(line, input, new ByteArrayOutputStream());
+    }
+
+    Program run(String line, InputStream input, ByteArrayOutputStream out) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Map<String, String> environment = Map.of("ETCDCTL_ENDPOINTS", endpoint, "ETCDCTL_COMMAND_TIMEOUT", "60s");
         Console console =

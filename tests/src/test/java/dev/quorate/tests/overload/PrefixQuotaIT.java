@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.Quorate;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
@@ -69,6 +70,17 @@ class PrefixQuotaIT {
             expect(201, "PUT", "/v2/keys/a/b/1?value=x", "");
             assertThat(expect(400, "PUT", "/v2/keys/a/b/2?value=x", "")).contains(FULL);
             assertThat(expect(400, "POST", "/v3/kv/put", put)).contains(FULL);
+            expect(400, "PUT", "/v2/keys/a/b/2?value=x&ttl=86400", "");
+            Conditions.await(
+                    "no lease",
+                    () -> !expect(200, "POST", "/v3/lease/leases", "{}").contains("\"ID\""));
+            assertThat(expect(400, "PUT", "/v2/keys/a/b/3?dir=true", "")).contains("_v2/a/b/ is limited to 1 keys");
+            expect(200, "PUT", "/v2/keys/a/b/1?value=y", "");
+            expect(200, "POST", "/v3/kv/put", "{'key':'" + base64("/a/d/e/f/g") + "'}");
+            expect(200, "DELETE", "/v2/keys/a/d/e/f/g", "");
+            expect(200, "DELETE", "/v2/keys/a/d?recursive=true", "");
+            expect(200, "DELETE", "/v2/keys/a/b/1", "");
+            expect(201, "PUT", "/v2/keys/a/b/1?value=x", "");
             expect(200, "POST", "/v3/lease/grant", "{'ID':7,'TTL':600}");
             String name = "{'lease':7,'name':'" + base64("/a/b") + "'}";
             assertThat(expect(400, "POST", "/v3/lock/lock", name)).contains(FULL);

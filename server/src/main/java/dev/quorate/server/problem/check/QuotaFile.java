@@ -124,6 +124,14 @@ public final class QuotaFile {
                 .addKeyValue("rules", next.all().size())
                 .addKeyValue("fingerprint", next.fingerprint())
                 .log("loaded prefix quotas");
+        if (!next.ambiguousLines().isEmpty()) {
+            LOG.atWarn()
+                    .addKeyValue("path", file.toString())
+                    .addKeyValue("lines", next.ambiguousLines())
+                    .addKeyValue(
+                            "remedy", "write one rule per prefix; write a literal , ; | { } [ ] ( ) ^ $ or ? as \\xNN")
+                    .log("the prefix of a quota looks like a list, a pattern or a variable, but is taken literally");
+        }
     }
 
     private static double ratio(@Nullable Usage usage) {

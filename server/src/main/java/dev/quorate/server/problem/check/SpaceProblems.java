@@ -116,8 +116,9 @@ final class SpaceProblems {
     private void leases(double memory, List<Problem> found) {
         int count = state.lessor().size();
         boolean fill = memory > StoreSpace.MEMORY_SHARE;
-        long unused = fill || count >= UNUSED_LEASES_MIN ? state.lessor().estimateUnused(LONG_TTL_SECONDS) : 0;
-        if (fill || unused >= UNUSED_LEASES_MIN) {
+        boolean many = fill || state.prefixQuotas().limitsLeases();
+        long unused = many || count >= UNUSED_LEASES_MIN ? state.lessor().estimateUnused(LONG_TTL_SECONDS) : 0;
+        if (many || unused >= UNUSED_LEASES_MIN) {
             String sources = leaseSources.get();
             String cause = "clients hold " + count + " leases"
                     + (unused > 0 ? ", of which about " + unused + " have no key and do not expire soon" : "")

@@ -4,7 +4,6 @@ package dev.quorate.keys.v2;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
-import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.model.DeleteRangeRequest;
@@ -261,9 +260,14 @@ public final class KeySpace {
         Level known = place.node();
         LeaseMove move = new LeaseMove(caller, known.path(), known.directoryLease(), lease);
         return move.next()
-                .thenCompose(first -> updateDirectory(
-                                place, ttlSeconds, new UpdateDirectory(known, value, ownLease, lease, first))
-                        .thenCompose(event -> move.run().thenApply(moved -> event)));
+                .thenCompose(first ->
+                        updateDirectory(place, ttlSeconds, new UpdateDirectory(known, value, ownLease, lease, first)))
+                .whenComplete((event, failure) -> {
+                    if (ownLease != 0 && failure != null && isRefusal(EtcdException.causeOf(failure))) {
+                        leases.revoke(ownLease); // was granted for this update, and has no key yet
+                    }
+                })
+                .thenCompose(event -> move.run().thenApply(moved -> event));
     }
 
     /** Executes the update, or starts again if a client has changed the directory or a node in it meanwhile. */
@@ -398,9 +402,7 @@ public final class KeySpace {
 
     /** Returns whether a failure proves that nothing was stored. */
     private static boolean isRefusal(Throwable cause) {
-        return cause instanceof KeyException
-                || (cause instanceof EtcdException known
-                        && (known.code() == StatusCode.INVALID_ARGUMENT || known.is(EtcdError.PERMISSION_DENIED)));
+        return cause instanceof KeyException || (cause instanceof EtcdException known && !known.isOutcomeUnknown());
     }
 
     private CompletableFuture<KeyEvent> execute(Write write, boolean refresh) {
