@@ -42,8 +42,7 @@ public enum ProblemCode {
     MEMORY_REFUSALS("raise the heap size, or slow down the clients"),
     CLIENTS_LISTS("make that client read in pages (a limit), read a narrower range, or list once and then watch"),
     CLIENTS_LEASES("make the client that grants them reuse or revoke its leases, or give them a shorter TTL."
-            + " `quoratectl lease list` shows them. Revoke only those for which \"lease timetolive ID --keys\" shows no"
-            + " key and whose client has stopped, since the keys of a lease end with it"),
+            + " `quoratectl lease prune` shows the leaked ones, and revokes them with --yes"),
     CLIENTS_WATCHERS("make that client cancel the watches that it no longer needs; restarting it frees them. If it"
             + " needs them all, watch a prefix instead of single keys, or raise the heap size"),
     CLIENTS_SLOW_WATCHERS("repair or restart that client, or make it watch fewer keys. It gets the events later, unless"
@@ -54,6 +53,8 @@ public enum ProblemCode {
     CONNECTIONS_MEMORY("look for a client that leaks connections, or raise the heap size"),
     DISK_SLOW("give the member a faster disk, or one of its own"),
     DISK_FULL("enlarge the volume, or free space on it, but delete none of the member's files"),
+    DISK_MISSING(
+            "do not stop the member: its writes are no longer durable. Save a snapshot at once, with \"quoratectl snapshot save FILE\" and this member as the endpoint. If the directory was moved, move it back. Otherwise see docs/operators/disaster-recovery.md"),
     DISK_REPLACEMENT("enlarge the volume, move other files off it, or save a snapshot elsewhere and delete keys"),
     BACKUP_DIRECTORY("give the member write access, or correct --backup-dir, --backup-url or --backup-key-file"),
     BACKUP_OVERDUE("give all members a writable --backup-dir with free space, or a --backup-url"),

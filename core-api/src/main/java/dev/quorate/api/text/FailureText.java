@@ -27,7 +27,8 @@ public final class FailureText {
 
     /** Remedies, by the English text of the system's error. The JDK has neither a type nor a number for these. */
     private static final Map<String, String> REMEDIES = Map.of(
-            "no space left on device", "the disk is full: free space on it, but delete none of the member's files",
+            "no space left on device",
+                    "the disk is full: free space or inodes on it, but delete none of the member's files",
             "disk quota exceeded", "the disk quota is used up: raise it, and delete none of the member's files",
             "too many open files", "raise the limit of open files (ulimit -n)",
             "read-only file system", "mount the volume for writing, or choose another directory");

@@ -13,6 +13,12 @@ public interface ClientEvents {
     /** Reason for closing the connection of a client that pings too often. */
     String TOO_MANY_PINGS = "too_many_pings";
 
+    /** Error for a request to the v2 API of a member that does not serve it. */
+    String V2_DISABLED = "The v2 API and the discovery service are off: start the server with --enable-v2.";
+
+    /** Stands for the error of a request to the JSON gateway of a member that does not serve it. */
+    String GATEWAY_DISABLED = "the JSON gateway is off";
+
     /**
      * Called when a request has failed.
      *

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 
 /** Finds members whose answers contradict each other. */
 final class Agreement {
+    static final String SETTING = "quorate_setting_info";
     static final String CHOOSE =
             "stop the clients' writes, do not reconnect separate sides, and delete nothing: each side may have writes that the other"
                     + " lacks. Save a snapshot of each, and choose one as docs/operators/troubleshooting.md#members-disagree describes";
@@ -202,9 +203,7 @@ final class Agreement {
             String name = survey.name(source.id());
             BiConsumer<String, String> add = (flag, value) ->
                     flags.computeIfAbsent(flag, first -> new TreeMap<>()).put(name, value);
-            source.metrics()
-                    .named("quorate_setting_info")
-                    .forEach(one -> add.accept(one.label("flag"), one.label("value")));
+            source.metrics().named(SETTING).forEach(one -> add.accept(one.label("flag"), one.label("value")));
             double quota = MemberChecks.quota(source.status(), source.metrics());
             if (!Double.isNaN(quota)) {
                 add.accept("quota-backend-bytes", String.valueOf((long) quota));

@@ -286,10 +286,15 @@ final class Availability {
                                 .count()
                         + " of " + voters + " voters responded";
         findings.quorum = works ? Quorum.WORKS : lacking.isEmpty() ? Quorum.UNKNOWN : Quorum.MISSING;
+        findings.timedOut = findings.quorum == Quorum.UNKNOWN
+                && survey.reached.values().stream()
+                        .anyMatch(one -> Source.LATE.equals(one.gaps().get(Check.QUORUM)));
         findings.summary = switch (findings.quorum) {
                     case WORKS -> "The quorum works";
                     case MISSING -> "No member that responded has a quorum";
-                    case UNKNOWN -> "It is unknown whether a quorum works, since no voter could be asked for a read";
+                    case UNKNOWN ->
+                        "It is unknown whether a quorum works, since no voter has completed a read"
+                                + (findings.timedOut ? " in time; repeat with a longer --command-timeout" : "");
                 }
                 + (count.isEmpty() ? "." : "; " + count + ".");
         for (long id : survey.reached.keySet()) {
@@ -323,7 +328,7 @@ final class Availability {
                 findings.problem(
                         Check.QUORUM,
                         survey.name(id),
-                        "it completes no linearizable read, although the majority works",
+                        "it knows no leader, although the majority works",
                         "check its peer URL, its network and its log");
             }
             survey.explained.add(id);

@@ -203,12 +203,8 @@ final class Diagnosis {
             if (source.list() != null) {
                 gaps.keySet().removeAll(List.of(Check.MEMORY, Check.HISTORY, Check.DISK, Check.BACKUP));
             }
-            if (gaps.remove(Check.TASKS) != null && !survey.explained.contains(id)) {
-                findings.problem(
-                        Check.STALL,
-                        name,
-                        "it has not reported its problems within --command-timeout",
-                        "repeat with a longer timeout, and check its CPU");
+            if (survey.members.size() == 1) {
+                gaps.remove(Check.SETTINGS);
             }
             gaps.forEach((check, reason) -> {
                 boolean reported =
@@ -234,9 +230,17 @@ final class Diagnosis {
         if (source.list() == null && Double.isNaN(MemberChecks.quota(source.status(), metrics))) {
             findings.unchecked(Check.QUOTA, name, "it does not report its quota");
         }
+        boolean hasSettings = !metrics.named(Agreement.SETTING).isEmpty();
+        if (source.list() == null && hasSettings && !source.gaps().containsKey(Check.TASKS)) {
+            findings.unchecked(Check.TASKS, name, "/problems could not be read");
+        }
         if (metrics.all().isEmpty()) {
             return;
-        } else if (metrics.named("quorate_memory_limit_bytes").isEmpty()) {
+        } else if (!hasSettings
+                && survey.anyMetrics(page -> !page.named(Agreement.SETTING).isEmpty())) {
+            findings.unchecked(Check.SETTINGS, name, "it does not report its settings");
+        }
+        if (metrics.named("quorate_memory_limit_bytes").isEmpty()) {
             findings.unchecked(Check.MEMORY, name, "etcd has no limit of the memory for keys");
         }
         if (!survey.anyMetrics(page -> page.value("quorate_backup_overdue") >= 0)) {

@@ -30,9 +30,9 @@ public final class DoctorCommand {
                 .description("""
                     Says whether a quorum works, and prints each problem of the cluster with its remedy. Changes nothing.
 
-                    The exit code is 1 if there is a problem. Recent problems and checks that could not run are listed,
-                    but do not affect it. --command-timeout applies to the whole command. The output formats are simple
-                    and json.\
+                    The exit code is 1 if there is a problem, or if no read ends in time. Recent problems and checks that
+                    could not run are listed, but do not affect it. --command-timeout applies to the whole command. The
+                    output formats are simple and json.\
                     """)
                 .runs(DoctorCommand::run);
     }
@@ -60,9 +60,9 @@ public final class DoctorCommand {
             lines(console.out(), "problem", findings.problems, command);
             lines(console.out(), "recent", findings.recent, command);
             lines(console.out(), "not checked", findings.unchecked, command);
-            console.out().print(findings.problems.isEmpty() ? "No problem found.\n" : "");
+            console.out().print(findings.passed() ? "No problem found.\n" : "");
         }
-        if (!findings.problems.isEmpty()) {
+        if (!findings.passed()) {
             throw new ExitException(ExitException.FAILED, "");
         }
     }

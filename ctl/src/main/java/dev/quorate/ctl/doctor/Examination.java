@@ -172,7 +172,7 @@ final class Examination {
                     answer(members, gaps, Check.MEMBERS).orElse(List.of()),
                     answer(hash, gaps, Check.HASHES).orElse(null),
                     answer(lag, gaps, Check.LAG).orElse(0L),
-                    answer(own, gaps, Check.MEMORY, Check.HISTORY, Check.DISK, Check.BACKUP)
+                    answer(own, gaps, Check.MEMORY, Check.HISTORY, Check.DISK, Check.BACKUP, Check.SETTINGS)
                             .orElse(Samples.parse("")),
                     answer(stall, gaps, Check.STALL).orElse(""),
                     chains.getOrDefault(address, List.of()),

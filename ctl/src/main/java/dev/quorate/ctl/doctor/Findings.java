@@ -22,11 +22,16 @@ final class Findings {
     }
 
     Quorum quorum = Quorum.UNKNOWN;
+    boolean timedOut; // whether the quorum is unknown because answers were late
     String summary = "";
 
     final Map<Finding, Set<String>> problems = new LinkedHashMap<>();
     final Map<Finding, Set<String>> recent = new LinkedHashMap<>();
     final Map<Finding, Set<String>> unchecked = new LinkedHashMap<>();
+
+    boolean passed() {
+        return problems.isEmpty() && !timedOut;
+    }
 
     void problem(String member, Problem problem) {
         problem(Check.of(problem), member, problem.cause(), problem.remedy());

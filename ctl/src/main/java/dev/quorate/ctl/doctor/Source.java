@@ -83,11 +83,9 @@ record Source(
         return status != null && status.leader() != 0 && !gaps.containsKey(Check.QUORUM);
     }
 
-    /** Returns whether the member has no leader, or its linearizable read has timed out. */
+    /** Returns whether the member says that it has no leader. A late read proves nothing: this side may be slow. */
     boolean lacksQuorum() {
-        return status == null
-                ? metrics.value("etcd_server_has_leader") == 0
-                : status.leader() == 0 || LATE.equals(gaps.get(Check.QUORUM));
+        return (status != null && status.leader() == 0) || (!reads() && metrics.value("etcd_server_has_leader") == 0);
     }
 
     /** Returns whether the address speaks HTTP, but not gRPC. */

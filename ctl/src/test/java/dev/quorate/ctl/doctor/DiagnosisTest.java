@@ -69,6 +69,76 @@ class DiagnosisTest {
                 .containsExactly(ProblemCode.MEMBERS_MISMATCH.remedy());
     }
 
+    /** Each of three members has these gaps, and reports the problem at its position. */
+    private static Findings findingsOf(Map<Check, String> gaps, List<List<Problem>> problems) {
+        List<Member> members = LongStream.rangeClosed(1, 3)
+                .mapToObj(id -> new Member(id, "m" + id, List.of(), List.of("http://h" + id + ":1"), false))
+                .toList();
+        List<Source> sources = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            StatusResponse status = new StatusResponse(
+                    new ResponseHeader(7, id, 9, 2),
+                    "3.7.1",
+                    1,
+                    1,
+                    1000,
+                    1,
+                    50,
+                    2,
+                    50,
+                    List.of(),
+                    false,
+                    "",
+                    new DowngradeInfo(false, ""));
+            sources.add(new Source(
+                    "h" + id + ":1",
+                    true,
+                    "",
+                    status,
+                    members,
+                    null,
+                    0,
+                    Samples.parse(""),
+                    "",
+                    List.of(),
+                    new HashMap<>(gaps),
+                    9,
+                    problems.get(id - 1)));
+        }
+        return Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW));
+    }
+
+    @Test
+    void aLateAnswerIsUnknownAndNoFaultOfTheCluster() {
+        Findings findings = findingsOf(
+                Map.of(Check.QUORUM, Source.LATE, Check.TASKS, Source.LATE, Check.SETTINGS, "status 403"),
+                List.of(List.of(), List.of(), List.of()));
+        assertThat(findings.quorum).isEqualTo(Findings.Quorum.UNKNOWN);
+        assertThat(findings.summary).contains("--command-timeout");
+        assertThat(findings.passed()).isFalse();
+        assertThat(findings.problems).isEmpty();
+        assertThat(findings.unchecked.keySet())
+                .extracting(Findings.Finding::check)
+                .contains(Check.QUORUM, Check.TASKS, Check.SETTINGS);
+    }
+
+    @Test
+    void advisesAReplacementOnlyForAMemberThatAloneDiffersFromAWorkingMajority() {
+        List<Problem> third = List.of(ProblemCode.HASHES_OUTVOTED.of("3", "m3 differs"));
+        List<Problem> first = List.of(ProblemCode.HASHES_DIFFER.of("1", "m1 differs"));
+        assertThat(findingsOf(Map.of(), List.of(third, third, first)).problems.keySet())
+                .singleElement()
+                .matches(one -> one.remedy().contains("member remove 3"));
+        for (Findings doubtful : List.of(
+                findingsOf(Map.of(), List.of(third, first, third)),
+                findingsOf(Map.of(), List.of(List.of(), List.of(), first)),
+                findingsOf(Map.of(Check.QUORUM, Source.LATE), List.of(third, third, third)))) {
+            assertThat(doubtful.problems.keySet())
+                    .extracting(Findings.Finding::remedy)
+                    .containsOnly(Agreement.CHOOSE);
+        }
+    }
+
     private static Stream<String> problemsOfAJoin(String name, String silence, Problem problem, long lag) {
         return findingsOfAJoin(name, silence, problem, lag, 1).map(Findings.Finding::text);
     }

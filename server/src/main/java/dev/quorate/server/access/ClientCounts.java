@@ -101,6 +101,16 @@ public final class ClientCounts implements ClientEvents {
                 "writes have named a lease that has expired or was revoked",
                 "make that client grant a new lease after this error, and renew it in time",
                 EtcdError.LEASE_NOT_FOUND.text()),
+        V2(
+                10,
+                "requests were rejected, since the v2 API is off",
+                "move that client to the v3 API, or start all members with --enable-v2",
+                ClientEvents.V2_DISABLED),
+        GATEWAY(
+                10,
+                "requests were rejected, since the JSON gateway is off",
+                "make that client use gRPC, or start the members with --enable-grpc-gateway",
+                ClientEvents.GATEWAY_DISABLED),
         LEARNER(
                 10,
                 "requests were rejected, since this member is a learner",

@@ -127,6 +127,9 @@ final class OpenedMember implements StartupSequence.Opened {
         parts.own(ports.environment().problems());
         DataDir data = stored.dataDir();
         member.compareWrites(data == null ? new DifferencesFile(null) : data.differences());
+        if (data != null) {
+            ports.environment().problems().watch(data::problems);
+        }
         MemberProblems.watch(
                 member, ports.environment(), volume.freeBytes(), volume.reserveBytes(), machine.peerProblems());
         for (MemberFeature feature : lifecycle.features()) {

@@ -2,6 +2,8 @@
 package dev.quorate.server.datadir;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
@@ -261,6 +263,16 @@ public final class DataDir implements AutoCloseable {
     /** Reads the timeline of the log. */
     public TimelineFile timeline() {
         return new TimelineFile(member);
+    }
+
+    /** Returns a problem if a directory of the running member was deleted or moved. */
+    public List<Problem> problems() {
+        return Stream.of(member, wal, snap())
+                .filter(Files::notExists)
+                .limit(1)
+                .map(gone ->
+                        ProblemCode.DISK_MISSING.of("its directory " + gone.toAbsolutePath() + " was deleted or moved"))
+                .toList();
     }
 
     public DifferencesFile differences() {

@@ -31,8 +31,10 @@ public record Volume(long reserveBytes, LongSupplier freeBytes) {
     public static Volume of(Path directory, boolean reserves) {
         long total = DurableFiles.totalBytes(directory);
         if (total > 0) {
+            // If the directory is deleted, its free space is unknown. That must not read as a full disk.
             return new Volume(
-                    reserves ? Math.min(total / 4, RESERVE_BYTES_MAX) : 0, directory.toFile()::getUsableSpace);
+                    reserves ? Math.min(total / 4, RESERVE_BYTES_MAX) : 0,
+                    () -> Math.min(UNLIMITED_BYTES, DurableFiles.freeBytes(directory)));
         } else if (reserves) {
             Logs.of(Volume.class)
                     .warn("the file system of the data dir reports no size, so a full disk stops the member");

@@ -24,6 +24,10 @@ import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.runtime.StartWaits;
 import dev.quorate.tests.harness.Program;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -149,6 +153,77 @@ class DoctorTest extends EmbeddedNodes {
             repaired.complete(null);
         }
         Doctor.at(m1.url).finds(); // a single slow write is no slow disk
+    }
+
+    @Test
+    void findsAMemberThatWritesOtherDataUntilItIsRemoved() {
+        List<Path> snapshots = List.of(work.resolve("right.db"), work.resolve("wrong.db"));
+        for (Path file : snapshots) {
+            try (EmbeddedMember source =
+                    EmbeddedMember.inMemory().listen("http://127.0.0.1:0").start()) {
+                source.kv()
+                        .put(PutRequest.of(Bytes.utf8("a"), Bytes.utf8(file.toString())))
+                        .join();
+                succeeds(source.clientUrls().get(0), "snapshot save " + file);
+            }
+        }
+        Node m1 = new Node();
+        Node m2 = new Node();
+        Node m3 = new Node();
+        for (Node node : nodes) {
+            succeeds(
+                    node.url,
+                    "snapshot restore " + snapshots.get(node == m3 ? 1 : 0) + " --name " + node.name
+                            + " --data-dir " + work.resolve(node.name) + " --initial-cluster " + initialCluster()
+                            + " --initial-advertise-peer-urls " + node.peerUrl);
+        }
+        cluster(m1, m2, m3);
+        succeeds(m1.url, "put a --ignore-value");
+        String finding = "[hashes] m3: for entry \\d+ of the log, m3 has written other data than the majority";
+        Doctor.at(m1.url).finds(finding);
+        Conditions.await(
+                "the records",
+                () -> nodes.stream().allMatch(node -> Files.exists(work.resolve(node.name + "/member/differences"))));
+        nodes.forEach(Node::stop);
+        cluster(m1, m2, m3);
+        String removal =
+                "member remove " + Long.toHexString(m3.status().header().memberId());
+        assertThat(Doctor.at(m1.url).finds(finding)).contains(removal);
+        assertThat(m1.status().errors()).as("alarms").isEmpty();
+
+        Conditions.await(
+                "the removal", () -> new InProcessCtl(m1.url).run(removal, "").exitCode() == 0);
+        Doctor.at(m1.url).finds();
+    }
+
+    private static void succeeds(String endpoint, String line) {
+        Program run = new InProcessCtl(endpoint).run(line, "");
+        assertThat(run.exitCode()).as(run.err()).isZero();
+    }
+
+    @Test
+    void findsADataDirectoryThatWasMovedInsteadOfAFullDisk() throws IOException {
+        Node m1 = single("storage=bbolt");
+        Files.move(work.resolve("m1"), work.resolve("elsewhere"));
+        assertThat(Doctor.at(m1.url).finds("[disk] m1: its directory .* was deleted or moved"))
+                .contains("snapshot save");
+        Files.move(work.resolve("elsewhere"), work.resolve("m1"));
+        Doctor.at(m1.url).finds();
+    }
+
+    @Test
+    void findsClientsOfAnApiThatIsOff() throws IOException, InterruptedException {
+        Node m1 = single("enable-grpc-gateway=false");
+        HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        for (int i = 0; i < 20; i++) {
+            URI uri = URI.create(m1.url + (i % 2 == 0 ? "/v2/machines" : "/v3/kv/range"));
+            assertThat(http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(404);
+        }
+        Doctor.at(m1.url)
+                .finds("[clients] m1: .*the v2 API is off.*127.0.0.1", "[clients] m1: .*the JSON gateway is off");
     }
 
     @Test

@@ -80,7 +80,7 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
         if (http.v2()) {
             sets.add(new V2Routes(services, shown, InstantSource.system()::millis));
         } else if (!(services instanceof ProxyServices)) { // a proxy has no such flag
-            sets.add(V2Routes.disabled());
+            sets.add(V2Routes.disabled(settings.monitoring().clients()));
         }
         start(localAddress, AccessRules.of(http), http.gateway(), services.memory(), running -> {
             Executor pool = task -> running.executeBlocking(Executors.callable(task), false)
@@ -97,6 +97,8 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
             if (http.gateway()) {
                 Executor loop = task -> running.runOnContext(now -> task.run()); // there is only one event loop
                 sets.add(new GatewayRoutes(services, settings, shown, loop, pool));
+            } else {
+                sets.add(GatewayRoutes.disabled(settings.monitoring().clients()));
             }
             return new Router(sets);
         });

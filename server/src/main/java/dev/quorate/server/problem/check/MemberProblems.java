@@ -28,6 +28,7 @@ public final class MemberProblems {
     private static final int LEADERLESS_ELECTIONS = 4;
     private static final int ELECTIONS_MAX = 3;
     private static final int PAUSES_MAX = 2;
+    private static final int LONG_PAUSE_ELECTIONS = 5;
     private static final Map<MemoryBudget.Use, ProblemCode> CAUSES = Map.of(
             MemoryBudget.Use.CONNECTIONS, ProblemCode.CLIENTS_WATCHERS,
             MemoryBudget.Use.WATCHES, ProblemCode.CLIENTS_SLOW_WATCHERS,
@@ -44,6 +45,7 @@ public final class MemberProblems {
     private long leaderNanos; // when a leader was last known
     private long leaderTerm;
     private long polledNanos;
+    private boolean led; // at the last poll
 
     private MemberProblems(Member member, Environment environment) {
         this.member = member;
@@ -143,6 +145,14 @@ public final class MemberProblems {
         long lateNanos = now() - polledNanos - TimeUnit.MILLISECONDS.toNanos(ProblemList.INTERVAL_MILLIS);
         polledNanos = now();
         long count = pauses.count(lateNanos > electionNanos, polledNanos);
+        if (lateNanos > LONG_PAUSE_ELECTIONS * electionNanos) { // ends with the next poll, and stays among the recent
+            boolean replaceable = led && member.membership().members().size() > 1;
+            found.add(ProblemCode.STALL_PAUSES.of(
+                    "long",
+                    "the process was paused for about " + Math.round(lateNanos / 1e9) + " s"
+                            + (replaceable ? ", while it was the leader" : "")));
+        }
+        led = consensus.status().isLeader();
         if (count > PAUSES_MAX) {
             found.add(ProblemCode.STALL_PAUSES.of(
                     "the process was paused for over an election timeout " + count + " times in five minutes"));

@@ -1,18 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http.gateway;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.transport.ClientEvents;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.transport.http.route.Handler;
 import dev.quorate.transport.http.route.HttpRequest;
 import dev.quorate.transport.http.route.Page;
 import dev.quorate.transport.http.route.Reply;
 import dev.quorate.transport.http.route.RouteSet;
+import dev.quorate.transport.http.route.Router;
 import dev.quorate.wire.rpc.RpcCounters;
 import java.util.HashMap;
 import java.util.Map;
@@ -64,6 +67,14 @@ public final class GatewayRoutes implements RouteSet {
                 settings.monitoring());
         this.certificateUsers = settings.certificateUsers();
         this.metrics = metrics;
+    }
+
+    /** Returns the routes of a member without the gateway, which count the requests for it. */
+    public static RouteSet disabled(ClientEvents events) {
+        return () -> Map.of("/v3/", request -> {
+            events.rejected(request.caller(), ClientEvents.GATEWAY_DISABLED, Bytes.EMPTY);
+            return CompletableFuture.completedFuture(Router.notFound());
+        });
     }
 
     @Override

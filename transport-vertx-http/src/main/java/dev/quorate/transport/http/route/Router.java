@@ -115,7 +115,7 @@ public final class Router {
         throw failure instanceof CompletionException known ? known : new CompletionException(failure);
     }
 
-    private static Page notFound() {
+    public static Page notFound() {
         return Page.error(NOT_FOUND, "404 page not found");
     }
 

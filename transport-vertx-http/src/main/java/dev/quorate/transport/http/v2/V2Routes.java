@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http.v2;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.transport.ClientEvents;
 import dev.quorate.keys.v2.KeySpace;
 import dev.quorate.keys.v2.KeySpaceState;
 import dev.quorate.transport.http.route.Handler;
@@ -41,11 +43,12 @@ public final class V2Routes implements RouteSet {
     }
 
     /** Returns the routes of a member that does not serve the v2 API. They answer 404 and name the flag. */
-    public static RouteSet disabled() {
-        Handler notFound = request -> CompletableFuture.completedFuture(
-                Page.error(
-                        NOT_FOUND,
-                        "404 page not found\nThe v2 API and the discovery service are off: start the server with --enable-v2."));
+    public static RouteSet disabled(ClientEvents events) {
+        Handler notFound = request -> {
+            events.rejected(request.caller(), ClientEvents.V2_DISABLED, Bytes.EMPTY);
+            return CompletableFuture.completedFuture(
+                    Page.error(NOT_FOUND, "404 page not found\n" + ClientEvents.V2_DISABLED));
+        };
         return () -> Map.of("/v2", notFound, "/v2/", notFound, "/new", notFound);
     }
 
