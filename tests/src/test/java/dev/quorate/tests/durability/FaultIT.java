@@ -8,6 +8,7 @@ import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.Network;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +71,9 @@ class FaultIT {
         } catch (AssertionError | RuntimeException | IOException e) {
             String call = "dev/test/crash --members " + members + " --etcd " + etcdMembers + " --seed " + seed;
             throw new AssertionError(call + ", round " + round + ", files in " + work + ": " + Workload.oneLine(e), e);
+        }
+        try (Stream<Path> files = Files.walk(work)) {
+            assertThat(files).as("reports that members differ").noneMatch(file -> file.endsWith("differences"));
         }
         assertThat(checkedResponses).as("number of checked responses").isGreaterThan(rounds * 20L);
         System.out.printf(
