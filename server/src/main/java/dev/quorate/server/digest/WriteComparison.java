@@ -64,7 +64,7 @@ public final class WriteComparison {
     private Executor disk = Runnable::run;
     private boolean writing;
 
-    /** @param names returns the names of the current members by ID */
+    /** The cluster of this member, with the names of its current members by ID. */
     public record Cluster(long id, long memberId, Supplier<Map<Long, String>> names, LongPredicate removed) {}
 
     /** Keeps the differences across restarts. Its methods block, and may throw {@link UncheckedIOException}. */

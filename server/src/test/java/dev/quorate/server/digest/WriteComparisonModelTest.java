@@ -199,8 +199,8 @@ class WriteComparisonModelTest {
     void aWrongWriteIsReportedAcrossRestartsUntilItsMemberIsReplaced() {
         for (int round = 0; round < 100; round++) {
             found(round, false);
-            victim = 1 + random.nextInt(nodes.size());
-            wrongIndex = 1 + random.nextInt(40);
+            victim = 1L + random.nextInt(nodes.size());
+            wrongIndex = 1L + random.nextInt(40);
             run(random.nextInt(100), false);
             Node odd = Objects.requireNonNull(nodes.get(victim));
             odd.applyUpTo(wrongIndex);

@@ -147,12 +147,12 @@ public final class RpcCounters {
 
     /** Counts the length of a received message in protobuf. */
     public void addReceivedBytes(long bytes) {
-        receivedBytes.add(bytes);
+        receivedBytes.add((double) bytes);
     }
 
     /** Counts the length of a sent message in protobuf. */
     public void addSentBytes(long bytes) {
-        sentBytes.add(bytes);
+        sentBytes.add((double) bytes);
     }
 
     /** Counts a call that has ended. */
