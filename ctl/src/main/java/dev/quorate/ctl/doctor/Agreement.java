@@ -9,7 +9,6 @@ import dev.quorate.api.problem.ProblemCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -107,7 +106,8 @@ final class Agreement {
 
     /**
      * Reports what the members have found by comparing their writes, and returns whether there is anything. A member is
-     * to be replaced only if it is outvoted, takes part in each difference, and the others have a quorum and one hash.
+     * to be replaced only if it is outvoted, takes part in each difference and has the same revision as the others, and
+     * if those have a quorum and one hash.
      */
     private boolean writesDiffer() {
         Map<Long, List<Problem>> reports = new LinkedHashMap<>();
@@ -123,12 +123,20 @@ final class Agreement {
         for (Problem verdict : all) {
             if (ProblemCode.HASHES_OUTVOTED.is(verdict) && verdict.subject().matches("[0-9a-f]{1,16}")) {
                 long odd = Long.parseUnsignedLong(verdict.subject(), 16);
+                Source source = survey.reached.get(odd);
                 boolean alone = reports.entrySet().stream()
                         .allMatch(own -> own.getValue().stream()
                                 .allMatch(one -> one.subject().equals(verdict.subject())
                                         || (own.getKey() == odd && ProblemCode.HASHES_DIFFER.is(one))));
-                if (alone && survey.hasQuorumWithout(odd) && !hashesDifferWithout(odd)) {
-                    String remedy = "replace this member: " + survey.replacement(odd);
+                if (alone
+                        && isLevel()
+                        && source != null
+                        && source.revision() != 0
+                        && survey.hasQuorumWithout(odd)
+                        && haveOneHashWithout(odd)) {
+                    String remedy =
+                            "save a snapshot of it, since it may have a write that the others lack. Then replace it: "
+                                    + survey.replacement(odd);
                     findings.problem(Check.HASHES, survey.name(odd), verdict.cause(), remedy);
                     return true;
                 }
@@ -139,13 +147,26 @@ final class Agreement {
         return true;
     }
 
-    private boolean hashesDifferWithout(long id) {
-        Map<Long, Long> byCompaction = new HashMap<>();
-        return survey.reached.entrySet().stream()
-                .filter(one -> one.getKey() != id)
-                .flatMap(one -> Stream.ofNullable(one.getValue().hash()))
-                .anyMatch(one ->
-                        byCompaction.computeIfAbsent(one.compactRevision(), first -> (long) one.hash()) != one.hash());
+    /** Returns whether all other voters that were reached have given the same hash. A missing one is unknown. */
+    private boolean haveOneHashWithout(long id) {
+        List<List<Long>> hashes = survey.members.values().stream()
+                .filter(one -> !one.learner() && one.id() != id)
+                .flatMap(one -> Stream.ofNullable(survey.reached.get(one.id())))
+                .map(Source::hash)
+                .map(one -> one == null ? List.<Long>of() : List.of(one.compactRevision(), (long) one.hash()))
+                .distinct()
+                .toList();
+        return hashes.size() == 1 && !hashes.get(0).isEmpty();
+    }
+
+    /** Returns whether all members that have reported a revision have the same one. */
+    private boolean isLevel() {
+        return survey.reached.values().stream()
+                        .map(Source::revision)
+                        .filter(one -> one != 0)
+                        .distinct()
+                        .count()
+                == 1;
     }
 
     /**
@@ -172,12 +193,7 @@ final class Agreement {
         });
         // Advise replacing a member only if all members have the same revision. While clients write, the check in
         // data() can miss a member whose data is older or newer than that of the majority.
-        boolean level = survey.reached.values().stream()
-                        .map(Source::revision)
-                        .filter(one -> one != 0)
-                        .distinct()
-                        .count()
-                == 1;
+        boolean level = isLevel();
         for (long id : differing) {
             boolean outvoted = level && differing.size() == 1 && !agreeing.isEmpty() && survey.hasQuorumWithout(id);
             findings.problem(

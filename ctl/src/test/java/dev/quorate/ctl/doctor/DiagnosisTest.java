@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +72,11 @@ class DiagnosisTest {
 
     /** Each of three members has these gaps, and reports the problem at its position. */
     private static Findings findingsOf(Map<Check, String> gaps, List<List<Problem>> problems) {
+        return findingsOf(gaps, problems, 9, hash(0, 5));
+    }
+
+    private static Findings findingsOf(
+            Map<Check, String> gaps, List<List<Problem>> problems, long thirdRevision, @Nullable HashKvResponse hash) {
         List<Member> members = LongStream.rangeClosed(1, 3)
                 .mapToObj(id -> new Member(id, "m" + id, List.of(), List.of("http://h" + id + ":1"), false))
                 .toList();
@@ -96,13 +102,13 @@ class DiagnosisTest {
                     "",
                     status,
                     members,
-                    null,
+                    hash,
                     0,
                     Samples.parse(""),
                     "",
                     List.of(),
                     new HashMap<>(gaps),
-                    9,
+                    id == 3 ? thirdRevision : 9,
                     problems.get(id - 1)));
         }
         return Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW));
@@ -131,6 +137,8 @@ class DiagnosisTest {
                 .matches(one -> one.remedy().contains("member remove 3"));
         for (Findings doubtful : List.of(
                 findingsOf(Map.of(), List.of(third, first, third)),
+                findingsOf(Map.of(), List.of(third, third, third), 12, hash(0, 5)),
+                findingsOf(Map.of(), List.of(third, third, third), 9, null),
                 findingsOf(Map.of(), List.of(List.of(), List.of(), first)),
                 findingsOf(Map.of(Check.QUORUM, Source.LATE), List.of(third, third, third)))) {
             assertThat(doubtful.problems.keySet())

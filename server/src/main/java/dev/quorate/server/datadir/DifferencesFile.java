@@ -4,9 +4,7 @@ package dev.quorate.server.datadir;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.Checksums;
 import dev.quorate.api.bytes.MalformedProtoException;
-import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
-import dev.quorate.log.Logs;
 import dev.quorate.server.digest.WriteComparison;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,13 +31,8 @@ public final class DifferencesFile implements WriteComparison.Storage {
         } catch (NoSuchFileException e) {
             return Bytes.EMPTY;
         } catch (IOException | MalformedProtoException e) {
-            Logs.of(DifferencesFile.class)
-                    .atWarn()
-                    .addKeyValue("path", file)
-                    .addKeyValue("error", FailureText.of(e))
-                    .addKeyValue("remedy", "run \"quoratectl doctor\", which compares the keys; then delete the file")
-                    .log("this member has differed from a peer, but the record of that is unreadable");
-            return Bytes.EMPTY;
+            throw new UncheckedIOException(
+                    "cannot read " + file, e instanceof IOException io ? io : new IOException(e.getMessage()));
         }
     }
 

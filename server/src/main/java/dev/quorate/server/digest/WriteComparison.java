@@ -8,10 +8,12 @@ import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.server.runtime.RetriedWork;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -63,6 +65,7 @@ public final class WriteComparison {
     private @Nullable Storage storage;
     private Executor disk = Runnable::run;
     private boolean writing;
+    private boolean unreadable; // peers must not take that for a new data directory
 
     /** The cluster of this member, with the names of its current members by ID. */
     public record Cluster(long id, long memberId, Supplier<Map<Long, String>> names, LongPredicate removed) {}
@@ -90,8 +93,21 @@ public final class WriteComparison {
 
     /** Loads the known differences. Until then, peers get no answer. */
     public void start(Storage file, Executor diskWork) {
-        List<Difference> known = Difference.decodeAll(file.read());
+        List<Difference> known = List.of();
+        boolean failed = false;
+        try {
+            known = Difference.decodeAll(file.read());
+        } catch (UncheckedIOException e) {
+            failed = true;
+            LOG.atWarn()
+                    .addKeyValue("error", FailureText.of(e))
+                    .addKeyValue(
+                            "remedy",
+                            "follow \"quoratectl doctor\"; delete the file only once that finds no difference")
+                    .log("this member has differed from a peer, but its record of that is unreadable");
+        }
         synchronized (this) {
+            unreadable = failed;
             known.forEach(one -> differences.put(one.peer(), one));
             saved = Map.copyOf(differences);
             storage = file;
@@ -111,7 +127,7 @@ public final class WriteComparison {
         if (storage == null || fields[1] != cluster.id() || fields[2] != cluster.memberId()) {
             return refused(storage == null ? "it is starting" : "another member answers at its peer URL");
         }
-        ProtoWriter out = new ProtoWriter().bool(1, saved.containsKey(fields[3]));
+        ProtoWriter out = new ProtoWriter().bool(1, unreadable || saved.containsKey(fields[3]));
         sums.marksAround(fields[4])
                 .forEach((index, sum) -> out.varintAlways(2, index).varintAlways(3, sum));
         return CompletableFuture.completedFuture(out.toBytes());

@@ -50,6 +50,7 @@ class WriteComparisonModelTest {
         final long id;
         final boolean older;
         Bytes file = Bytes.EMPTY;
+        boolean unreadable;
         long applied;
         WriteSums sums = new WriteSums();
         Handler handler = request -> new CompletableFuture<>();
@@ -124,6 +125,9 @@ class WriteComparisonModelTest {
 
         @Override
         public Bytes read() {
+            if (unreadable) {
+                throw new UncheckedIOException(new IOException("its checksum is wrong"));
+            }
             return file;
         }
 
@@ -206,11 +210,14 @@ class WriteComparisonModelTest {
             odd.applyUpTo(wrongIndex);
             settle();
             run(50, true);
+            odd.unreadable = round % 5 == 0;
             nodes.values().forEach(Node::start);
             long last = settle();
             for (Node node : nodes.values()) {
                 if (node == odd) {
-                    assertThat(node.problems()).as("round %d", round).isNotEmpty();
+                    assertThat(node.unreadable || !node.problems().isEmpty())
+                            .as("round %d", round)
+                            .isTrue();
                 } else {
                     assertThat(node.problems()).as("round %d", round).containsExactly("hashes.outvoted " + victim);
                 }
