@@ -119,7 +119,9 @@ class GatewayRoutesTest {
         Metrics metrics = (Metrics) Proxy.newProxyInstance(
                 Metrics.class.getClassLoader(), new Class<?>[] {Metrics.class}, (proxy, method, arguments) -> {
                     String[] labels = (String[]) arguments[arguments.length - 1];
-                    String name = arguments[0] + " " + labels[5] + (labels.length > 6 ? " " + labels[7] : "");
+                    String name = arguments[0]
+                            + (labels.length > 4 ? " " + labels[5] : "")
+                            + (labels.length > 6 ? " " + labels[7] : "");
                     return method.getName().equals("counter")
                             ? (Metrics.Counter) amount -> values.merge(name, amount, Double::sum)
                             : (Metrics.Histogram) value -> values.put(name, 1.0);
@@ -148,6 +150,9 @@ class GatewayRoutesTest {
 
         assertThat(values)
                 .containsOnlyKeys(
+                        "etcd_network_client_grpc_received_bytes_total",
+                        "etcd_network_client_grpc_sent_bytes_total",
+                        "etcd_server_client_requests_total",
                         "grpc_server_handled_total Put OK",
                         "grpc_server_handling_seconds Put",
                         "grpc_server_msg_received_total Put",
