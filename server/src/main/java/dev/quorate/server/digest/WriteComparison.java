@@ -166,6 +166,10 @@ public final class WriteComparison {
     }
 
     private void ask(long peer, long from) {
+        boolean known;
+        synchronized (this) {
+            known = differences.containsKey(peer);
+        }
         Bytes request = new ProtoWriter()
                 .varint(1, cluster.id())
                 .varint(2, peer)
@@ -176,8 +180,13 @@ public final class WriteComparison {
                 .thenApply(response -> judge(peer, response, sums.marksAround(from)))
                 .whenComplete((result, failure) -> {
                     (failure == null ? result : unchecked).add(1);
+                    boolean first;
                     synchronized (this) {
                         pending.remove(peer);
+                        first = !known && differences.containsKey(peer);
+                    }
+                    if (first) {
+                        compare(); // the others take sides now, since a restart would lose their marks
                     }
                     save();
                 });
@@ -257,10 +266,15 @@ public final class WriteComparison {
         }
     }
 
-    private synchronized void written(Map<Long, Difference> content, @Nullable Throwable failure) {
-        writing = false;
-        saved = failure == null ? content : saved;
+    private void written(Map<Long, Difference> content, @Nullable Throwable failure) {
+        synchronized (this) {
+            writing = false;
+            saved = failure == null ? content : saved;
+        }
         saving.report(failure);
+        if (failure == null) {
+            save(); // what has changed meanwhile
+        }
     }
 
     /** Returns a problem for each member that a majority outvotes, and for each other peer that differs. */
