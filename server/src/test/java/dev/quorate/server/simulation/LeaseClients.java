@@ -122,7 +122,21 @@ final class LeaseClients {
                 process,
                 process.services().leases().grant(new LeaseGrantRequest(TTL_MIN_SECONDS, 0)),
                 answer -> world.rules().require(generated.add(answer.id()), rule, process, answer.id()),
-                failure -> world.rules().require(!failure.is(EtcdError.LEASE_EXIST), rule, process, failure));
+                failure -> world.rules()
+                        .require(
+                                !failure.is(EtcdError.LEASE_EXIST) || hasUnansweredDuplicate(process),
+                                rule,
+                                process,
+                                failure));
+    }
+
+    /**
+     * If the network duplicates a grant, and a snapshot hides the first one, the client gets the result of the second.
+     */
+    private boolean hasUnansweredDuplicate(ServerProcess process) {
+        return process.stored().leases().stream()
+                .anyMatch(
+                        id -> world.rules().isGrantRepeated(id) && !leases.containsKey(id) && !generated.contains(id));
     }
 
     /** Records that a lease has its full TTL from a time on. */

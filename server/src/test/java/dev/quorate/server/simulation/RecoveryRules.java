@@ -102,7 +102,10 @@ final class RecoveryRules {
         Entry held = offset <= 0
                 ? rules.cluster(data.clusterId()).applied.get(index)
                 : index > data.log().lastIndex() ? null : data.log().entries().get((int) offset - 1);
-        return held != null && held.data().equals(write.entry().data());
+        // A proposal that a former leader never committed is retried, and may get the same index in a later term.
+        return held != null
+                && held.term() == write.entry().term()
+                && held.data().equals(write.entry().data());
     }
 
     private List<Write> acknowledgedIn(Data data) {
