@@ -146,7 +146,7 @@ public record QuotaCheck(MvccStore store, PrefixUsage usage) {
         after.forEach((key, size) -> {
             List<Limit> limits = usage.rules().limitsOf(key);
             Bytes path = QuotaRules.v2PathOf(key);
-            boolean directory = key.at(key.length() - 1) == '/';
+            boolean directory = path != null && path.at(path.length() - 1) == '/';
             boolean exempt = path != null && directory && size > 0 && deletesBelow(after, path);
             limits.removeIf(limit -> exempt || !limit.rule().rejects());
             Stored old = limits.isEmpty() ? null : sizes.find(key, view.revision());

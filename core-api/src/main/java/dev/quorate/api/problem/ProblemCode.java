@@ -27,7 +27,7 @@ public enum ProblemCode {
     LAG_SNAPSHOT("wait, and restart neither member; if it is too slow, check their disks and the network"),
     STALL_WORKERS("check its disk, its CPU and its log"),
     STALL_PAUSES("give the member more CPU, and check for swapping and long garbage collections"),
-    HASHES_OUTVOTED("delete nothing; \"quoratectl doctor\" checks whether that member can be replaced"),
+    HASHES_MINORITY("delete nothing; \"quoratectl doctor\" checks whether that member can be replaced"),
     HASHES_DIFFER("delete nothing; \"quoratectl doctor\" compares all members"),
     ALARMS_NOSPACE("\"quoratectl doctor\" names the step that is missing"),
     ALARMS_CORRUPT("\"quoratectl doctor\" shows which member differs"),

@@ -105,23 +105,23 @@ final class Agreement {
     }
 
     /**
-     * Reports what the members have found by comparing their writes, and returns whether there is anything. A member is
-     * to be replaced only if it is outvoted, takes part in each difference and has the same revision as the others, and
-     * if those have a quorum and one hash.
+     * Reports what the members have found by comparing their writes, and returns whether there is anything. It advises
+     * replacing a member only if a majority disagrees with it, and each difference involves it. All members must also
+     * have one revision, and its peers a quorum and one hash.
      */
     private boolean writesDiffer() {
         Map<Long, List<Problem>> reports = new LinkedHashMap<>();
         survey.reached
                 .keySet()
                 .forEach(
-                        id -> reports.put(id, survey.take(id, ProblemCode.HASHES_OUTVOTED, ProblemCode.HASHES_DIFFER)));
+                        id -> reports.put(id, survey.take(id, ProblemCode.HASHES_MINORITY, ProblemCode.HASHES_DIFFER)));
         List<Problem> all = reports.values().stream().flatMap(List::stream).toList();
         if (all.isEmpty()) {
             return false;
         }
         survey.reached.values().forEach(source -> source.gaps().remove(Check.HASHES, EtcdError.FUTURE_REV.text()));
         for (Problem verdict : all) {
-            if (ProblemCode.HASHES_OUTVOTED.is(verdict) && verdict.subject().matches("[0-9a-f]{1,16}")) {
+            if (ProblemCode.HASHES_MINORITY.is(verdict) && verdict.subject().matches("[0-9a-f]{1,16}")) {
                 long odd = Long.parseUnsignedLong(verdict.subject(), 16);
                 Source source = survey.reached.get(odd);
                 boolean alone = reports.entrySet().stream()

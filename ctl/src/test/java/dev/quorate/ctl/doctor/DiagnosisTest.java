@@ -130,7 +130,7 @@ class DiagnosisTest {
 
     @Test
     void advisesAReplacementOnlyForAMemberThatAloneDiffersFromAWorkingMajority() {
-        List<Problem> third = List.of(ProblemCode.HASHES_OUTVOTED.of("3", "m3 differs"));
+        List<Problem> third = List.of(ProblemCode.HASHES_MINORITY.of("3", "m3 differs"));
         List<Problem> first = List.of(ProblemCode.HASHES_DIFFER.of("1", "m1 differs"));
         assertThat(findingsOf(Map.of(), List.of(third, third, first)).problems.keySet())
                 .singleElement()

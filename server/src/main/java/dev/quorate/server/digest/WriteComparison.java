@@ -296,7 +296,7 @@ public final class WriteComparison {
                     + (outvoted ? "the majority" : names.get(cluster.memberId()));
             found.putIfAbsent(
                     id,
-                    (outvoted ? ProblemCode.HASHES_OUTVOTED : ProblemCode.HASHES_DIFFER)
+                    (outvoted ? ProblemCode.HASHES_MINORITY : ProblemCode.HASHES_DIFFER)
                             .of(Long.toHexString(id), cause));
         }
         return List.copyOf(found.values());

@@ -82,7 +82,7 @@ public final class WriteSums {
 
     /**
      * Sums the rows of keys whole. Of leases, users and roles it sums only which rows are written: a member raises a
-     * TTL to its own minimum, and the others' values keep what an earlier release has stored.
+     * TTL to its own minimum, and the values of users and roles keep what an earlier release has stored.
      */
     private static final class Rows implements WriteBatch.Visitor {
         private final CRC32C crc = new CRC32C();

@@ -219,7 +219,7 @@ class WriteComparisonModelTest {
                             .as("round %d", round)
                             .isTrue();
                 } else {
-                    assertThat(node.problems()).as("round %d", round).containsExactly("hashes.outvoted " + victim);
+                    assertThat(node.problems()).as("round %d", round).containsExactly("hashes.minority " + victim);
                 }
             }
 
