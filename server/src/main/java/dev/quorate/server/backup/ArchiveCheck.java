@@ -88,7 +88,7 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
             LOG.atWarn().addKeyValue("index", link.index() + 1).log("the log archive lacks an entry; repairing it");
         }
         if (!hasEntriesAfter(link.index())) {
-            return Optional.of(fromNow(timeline));
+            return Optional.of(afterGap(timeline, link.index()));
         }
         End end = new End(timeline, link.index(), link.hash(), mark);
         return Optional.of(
@@ -146,6 +146,15 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
         } catch (MalformedProtoException e) {
             return true;
         }
+    }
+
+    /** Gives up the entries after an index, which this member has deleted, or has received only as a snapshot. */
+    Found afterGap(TimelineId timeline, long index) {
+        LOG.atWarn()
+                .addKeyValue("index", index + 1)
+                .log("the WAL no longer has entries that are not archived; writing a full backup. The moments from"
+                        + " that entry up to the backup cannot be restored");
+        return fromNow(timeline);
     }
 
     /** Returns an archive that begins at the last applied entry, and so needs a full backup. */

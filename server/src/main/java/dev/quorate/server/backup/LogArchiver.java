@@ -179,10 +179,7 @@ final class LogArchiver {
             for (End from = state.end(); from != null && from.index() < last && mayUpload(from); from = state.end()) {
                 Optional<Slice> slice = check.read(from.index() + 1, last);
                 if (slice.isEmpty()) {
-                    LOG.atWarn()
-                            .addKeyValue("index", from.index() + 1)
-                            .log("the WAL no longer has entries that are not archived; writing a full backup");
-                    continueAt(check.fromNow(from.timeline()));
+                    continueAt(check.afterGap(from.timeline(), from.index()));
                     return;
                 }
                 put(from, slice.get());
