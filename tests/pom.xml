@@ -37,6 +37,16 @@
   <build>
     <plugins>
       <plugin>
+        <!-- Class path of the tests, for dev/test/soak -->
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>class-path</id><phase>${class-path.phase}</phase><goals><goal>build-classpath</goal></goals>
+            <configuration><outputFile>${project.build.directory}/classpath</outputFile></configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- This module is built last, so its tests have both cores. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>

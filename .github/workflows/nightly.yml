@@ -23,6 +23,8 @@ jobs:
         /go/pkg/mod
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the soak test builds the last release
       - run: apt-get update && apt-get install -y openjdk-17-jdk maven iproute2 unzip
       - uses: mamba-org/setup-micromamba@v2
       - run: micromamba create -q -y -p /opt/s3 -c conda-forge seaweedfs=4.09 age=1.3.1
@@ -48,6 +50,7 @@ jobs:
           name: logs
           path: |
             target/nightly
+            target/soak
             target/fuzz/*/log
             target/fuzz/*/found
             tests/target/failsafe-reports

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.tests.harness.Disk;
 import dev.quorate.tests.harness.Member;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.wire.etcdserverpb.DefragmentRequest;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -37,8 +39,27 @@ enum SurroundingFault {
     KILL_OR_PAUSE {
         @Override
         void inject(Surroundings all, int victim, Random random) throws IOException, InterruptedException {
-            List<Fault> faults = List.of(Fault.KILL_ONE, Fault.KILL_ALL, Fault.PAUSE_ONE);
-            faults.get(random.nextInt(faults.size())).inject(all.cluster(), random);
+            Member member = all.member(victim);
+            Duration time = Duration.ofMillis(random.nextInt(3000));
+            switch (random.nextInt(3)) {
+                case 0 -> {
+                    member.process().kill();
+                    Conditions.pause(time);
+                    member.restart();
+                }
+                case 1 -> {
+                    all.cluster()
+                            .members()
+                            .forEach(one -> one.process().handle().destroyForcibly());
+                    all.cluster().members().forEach(Member::close);
+                    all.cluster().restartAll();
+                }
+                default -> {
+                    member.process().signal("STOP");
+                    Conditions.pause(time);
+                    member.process().signal("CONT");
+                }
+            }
         }
     },
     /** The victim returns with an empty directory while its peers run. */

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.tests.harness.ClusterProcess;
+import dev.quorate.tests.harness.Disk;
 import dev.quorate.tests.harness.LoopbackNetwork;
 import dev.quorate.tests.harness.Member;
 import dev.quorate.tests.harness.Rpc;

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Injects one {@link SurroundingFault} after another into a cluster while clients write, and checks the members as
- * {@link FaultIT} does. Each fault is drawn once before any is repeated. For longer runs use {@code dev/test/crash
- * --surroundings --rounds 200}.
+ * Injects one {@link SurroundingFault} after another into a cluster while clients write, and checks the members against
+ * all responses ({@link RecoveryCheck}). Each fault is drawn once before any is repeated. For longer runs use
+ * {@code dev/test/crash --surroundings --rounds 200}.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("alone")

@@ -45,7 +45,8 @@ public final class FileTrees {
         }
     }
 
-    static void delete(Path folder) throws IOException {
+    /** Deletes a folder with its content. */
+    public static void delete(Path folder) throws IOException {
         Files.walkFileTree(folder, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path path, BasicFileAttributes attributes) throws IOException {

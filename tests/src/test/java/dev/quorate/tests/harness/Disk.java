@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.tests.durability;
+package dev.quorate.tests.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.tests.harness.Member;
-import dev.quorate.tests.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Disk of one data directory, which a test can fill. It is a tmpfs in a mount namespace of its own. Where the machine
  * permits none, a limit on the size of files stands for the full disk.
  */
-final class Disk implements AutoCloseable {
+public final class Disk implements AutoCloseable {
     private static final String SIZE = "1g";
     private static final String FILE_LIMIT = "--fsize=" + (1 << 20); // leaves room for the output of the member
 
@@ -26,7 +24,7 @@ final class Disk implements AutoCloseable {
     private @Nullable Process namespace;
     private boolean full;
 
-    Disk(Path data) throws IOException {
+    public Disk(Path data) throws IOException {
         this.data = Files.createDirectories(data);
         if (!mount("-m")) {
             mount("-Urm");
@@ -50,39 +48,45 @@ final class Disk implements AutoCloseable {
         return true;
     }
 
-    boolean isMounted() {
+    public boolean isMounted() {
         return namespace != null;
     }
 
     /** Returns the data directory as the test reaches it. */
-    Path files() {
+    public Path files() {
         return namespace == null ? data : Path.of("/proc/" + namespace.pid() + "/root" + data);
     }
 
     /** Returns the words before a command that uses this disk. */
-    List<String> commandPrefix() {
+    public List<String> commandPrefix() {
         return full && !isMounted() ? List.of("prlimit", FILE_LIMIT) : enter;
     }
 
     /** Returns the pattern of the message with which a member ends on this disk when it is full. */
-    String failure() {
+    public String failure() {
         return isMounted() ? "(?i)no space left on device.*free space" : "File too large";
     }
 
     /** Leaves no free space to the running member and to later starts. */
-    void fill(Member member) throws IOException, InterruptedException {
+    public void fill(Member member) throws IOException, InterruptedException {
         full = true;
-        if (isMounted()) { // fails if the member has written more meanwhile
-            String used = "$(df --output=used -B1 \"$0\" | tail -n 1 | tr -d ' ')";
-            Conditions.retry("a full disk", () -> resize(used), result -> result.exitCode() == 0);
+        if (isMounted()) {
+            fill();
         } else {
             long pid = member.process().handle().pid();
             assertSucceeded(Program.run(List.of("prlimit", "--pid=" + pid, FILE_LIMIT)));
         }
     }
 
+    /** Shrinks a mounted disk to its content. */
+    public void fill() {
+        String used = "$(df --output=used -B1 \"$0\" | tail -n 1 | tr -d ' ' | sed 's/^0$/1/')"; // 0 means no limit
+        Conditions.retry(
+                "a full disk", () -> resize(used), result -> result.exitCode() == 0); // fails after a new write
+    }
+
     /** Frees space for later starts. */
-    void free() throws IOException, InterruptedException {
+    public void free() throws IOException, InterruptedException {
         full = false;
         if (isMounted()) {
             assertSucceeded(resize(SIZE));

@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.tests.harness.Program;
+import dev.quorate.tests.harness.TestPrograms;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** What must hold once the faults have ended. The clients keep writing meanwhile. */
+final class CalmChecks {
+    private final Cluster cluster;
+    private final History history;
+    private final Set<Long> gaps = new TreeSet<>(); // the first revision after each gap in the archive
+
+    CalmChecks(Cluster cluster, History history) {
+        this.cluster = cluster;
+        this.history = history;
+    }
+
+    void run() throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        cluster.voters.forEach(member -> cluster.revision(List.of(member)));
+        long revision = cluster.revision(cluster.voters);
+        Cluster.retry("progress of all clients", () -> history.stalledClients(start, revision), List::isEmpty);
+        Cluster.retry("comparable hashes", () -> hashOfAll(cluster.revision(cluster.voters)), Optional::isPresent);
+        for (Bucket bucket : cluster.bucket().stream().toList()) {
+            Cluster.retry("the restore of revision " + revision, () -> restore(bucket, revision), String::isEmpty);
+            requireReportedGaps(bucket);
+        }
+        Cluster.retry("a diagnosis that the faults explain", this::unexplainedProblems, List::isEmpty);
+    }
+
+    /** Hashes are comparable only if they have the same revisions. */
+    private record Hash(long compactRevision, long value) {}
+
+    /** Returns the hash on which all members agree, or empty if a compaction has come in between. */
+    private Optional<Hash> hashOfAll(long revision) throws IOException, InterruptedException {
+        Program result = cluster.etcdctl(cluster.voters, "endpoint hashkv -w json --rev=" + revision);
+        if (result.exitCode() != 0) {
+            return Optional.empty();
+        }
+        Set<Hash> hashes = new HashSet<>();
+        for (JsonElement member : JsonParser.parseString(result.out()).getAsJsonArray()) {
+            JsonObject hash = member.getAsJsonObject().getAsJsonObject("HashKV");
+            hashes.add(new Hash(number(hash, "compact_revision"), number(hash, "hash")));
+        }
+        if (hashes.stream().map(Hash::compactRevision).distinct().count() > 1) {
+            return Optional.empty();
+        } else if (hashes.size() > 1) {
+            throw new AssertionError("the members have equal hashes: " + result.out());
+        }
+        return hashes.stream().findFirst();
+    }
+
+    private static long number(JsonObject object, String name) {
+        return object.has(name) ? object.get(name).getAsLong() : 0;
+    }
+
+    /** Restores the latest state, and lets real etcdutl hash it. Returns why that must be repeated, or nothing. */
+    private String restore(Bucket bucket, long revision) throws IOException, InterruptedException {
+        Path file = cluster.work.resolve("restored.db");
+        Files.deleteIfExists(file);
+        Program fetch = cluster.quoratectl("backup fetch " + bucket.location + " " + file);
+        if (fetch.exitCode() != 0) {
+            history.say("repeating the restore: " + fetch.err().strip());
+            return fetch.toString();
+        }
+        Program hashed = Program.run(
+                List.of(TestPrograms.etcdProgramOrSkip("etcdutl").toString(), "hashkv", file.toString(), "-w", "json"));
+        assertThat(hashed.exitCode())
+                .as("etcdutl on the restored file: " + hashed)
+                .isZero();
+        JsonObject json = JsonParser.parseString(hashed.out()).getAsJsonObject();
+        Hash restored = new Hash(number(json, "compactRevision"), number(json, "hash"));
+        long reached = number(json, "hashRevision");
+        Hash live = hashOfAll(reached).orElse(null);
+        if (live == null || live.compactRevision() != restored.compactRevision()) {
+            return "the members have " + live + ", and the bucket has " + json;
+        } else if (!live.equals(restored)) {
+            throw new AssertionError("the bucket restores the current state: it has " + json + ", not " + live);
+        }
+        return reached < revision ? "the bucket ends at revision " + reached : "";
+    }
+
+    /** A leader that lacks unarchived entries may leave a gap between two full backups, but must say so. */
+    private void requireReportedGaps(Bucket bucket) throws IOException {
+        Set<Long> listed = listGaps(bucket);
+        if (!gaps.containsAll(listed)) {
+            Conditions.pause(Duration.ofSeconds(3)); // the last segment before a new backup may still be on its way
+            listed.retainAll(listGaps(bucket));
+        }
+        gaps.addAll(listed);
+        if (gaps.size() > cluster.logged("no longer has entries that are not archived")) {
+            throw new AssertionError("the archive has no silent gap: it has gaps before the revisions " + gaps);
+        }
+    }
+
+    private Set<Long> listGaps(Bucket bucket) {
+        Program list = Cluster.retry(
+                "a listing without faults",
+                () -> cluster.quoratectl("backup list " + bucket.location + " -w json"),
+                done -> done.out().contains("\"faults\":[]"));
+        return JsonParser.parseString(list.out()).getAsJsonObject().getAsJsonArray("spans").asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .dropWhile(span -> number(span, "segments") == 0) // retention deletes the segments before their backup
+                .skip(1)
+                .map(span -> number(span, "firstRevision"))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private List<String> unexplainedProblems() throws IOException, InterruptedException {
+        Program doctor = cluster.quoratectl("doctor -w json");
+        if (!doctor.out().contains("\"quorum\":\"works\"")) {
+            return List.of(doctor.toString());
+        }
+        List<String> problems =
+                JsonParser.parseString(doctor.out()).getAsJsonObject().getAsJsonArray("problems").asList().stream()
+                        .map(JsonElement::toString)
+                        .filter(explained().asPredicate().negate())
+                        .toList();
+        problems.forEach(problem -> history.say("waiting for the end of " + problem));
+        return problems;
+    }
+
+    /** Matches the problems that count past events for minutes, and those that the scenario causes on purpose. */
+    private Pattern explained() {
+        List<String> texts = new ArrayList<>(List.of("the leader was lost \\d+ times", "lost the Raft stream with"));
+        if (history.marks().stream().anyMatch(mark -> mark.name().equals(Faults.PAUSE))) {
+            texts.addAll(List.of("the process was paused", "the disk is slow"));
+        }
+        if (cluster.scenario.quotas) {
+            texts.add("the prefix quota on line 1");
+        }
+        if (cluster.voters.stream().map(member -> member.program).distinct().count() > 1) {
+            texts.add("the versions differ");
+        }
+        return Pattern.compile(String.join("|", texts));
+    }
+}

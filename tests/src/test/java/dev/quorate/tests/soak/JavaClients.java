@@ -1,0 +1,255 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.soak;
+
+import dev.quorate.Change;
+import dev.quorate.CompactedException;
+import dev.quorate.Entry;
+import dev.quorate.Hold;
+import dev.quorate.Quorate;
+import dev.quorate.QuorateBuilder;
+import dev.quorate.QuorateException;
+import dev.quorate.Subscription;
+import dev.quorate.Txn;
+import dev.quorate.UnknownOutcomeException;
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.tests.soak.History.Line;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * An application on the Java library. It uses the same keys as the Go clients, and records its calls in the same way.
+ */
+final class JavaClients implements AutoCloseable {
+    static final String ROOT = "/soak/";
+    private static final String BANK = ROOT + "bank/";
+    private static final int ACCOUNTS = 5;
+    private static final int TOTAL = 1000;
+
+    private final Quorate store;
+    private final History history;
+    private final Scenario scenario;
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "client"));
+    private final List<Future<?>> workers = new ArrayList<>();
+    private final AtomicLong writes = new AtomicLong();
+    private volatile boolean ending;
+    private volatile long watched = 1;
+
+    JavaClients(Cluster cluster, History history) {
+        this.history = history;
+        scenario = cluster.scenario;
+        QuorateBuilder builder = Quorate.builder(Cluster.endpoints(cluster.voters))
+                .timeLimit(Duration.ofSeconds(4))
+                .ttl(Duration.ofSeconds(3));
+        if (scenario.mtls) {
+            builder.trust(cluster.authorityFile()).identity(cluster.identity("client"), cluster.identity("client"));
+        }
+        store = (scenario.auth ? builder.user("app", Cluster.PASSWORD) : builder).open();
+    }
+
+    /** Opens the accounts, which must precede all other clients, and starts the workers. */
+    void start() {
+        Txn opening = store.txn().when(Txn.absent(BANK + 0));
+        for (int i = 0; i < ACCOUNTS; i++) {
+            opening = opening.then(Txn.put(BANK + i, String.valueOf(TOTAL / ACCOUNTS)));
+        }
+        Txn open = opening;
+        Conditions.retry(
+                "the accounts", () -> call(new Line("java-bank", "open"), line -> open.commit()), done -> done);
+        repeat("java-register-1", 160, this::register);
+        repeat("java-register-2", 160, this::register);
+        repeat("java-bank", 800, this::bank);
+        repeat("java-lease", 2000, this::lease);
+        repeat("java-lock", 1000, this::lock);
+        repeat("java-watch", 500, this::watch);
+    }
+
+    private interface Step {
+        void run(String client, SplittableRandom random) throws InterruptedException;
+    }
+
+    private interface Call {
+        void run(Line line) throws InterruptedException;
+    }
+
+    private void repeat(String client, int pauseMillisMax, Step step) {
+        SplittableRandom random = scenario.random(client);
+        workers.add(threads.submit(() -> {
+            while (!ending) {
+                step.run(client, random);
+                Conditions.pause(Duration.ofMillis(random.nextInt(pauseMillisMax)));
+            }
+            return null;
+        }));
+    }
+
+    /** Takes the library at its word: only an {@link UnknownOutcomeException} may have changed something. */
+    private boolean call(Line line, Call call) throws InterruptedException {
+        try {
+            call.run(line);
+        } catch (QuorateException e) {
+            line.outcome = e instanceof UnknownOutcomeException ? "unknown" : "failed";
+            line.error = e.getMessage();
+        }
+        history.add(line);
+        return line.outcome.equals("ok");
+    }
+
+    private Line write(String client, String kind, String key) {
+        Line line = new Line(client, kind);
+        line.key = key;
+        line.value = client + "#" + writes.incrementAndGet();
+        return line;
+    }
+
+    private static Txn putting(Txn txn, Line line) {
+        return txn.then(Txn.put(Objects.requireNonNull(line.key), Objects.requireNonNull(line.value)));
+    }
+
+    private static void read(Txn txn, Line line) {
+        Txn.Result result = txn.commit();
+        line.seen = result.get(0).map(Entry::text).orElse(null);
+        line.revision = result.revision();
+    }
+
+    private void register(String client, SplittableRandom random) throws InterruptedException {
+        String key = ROOT + "register/" + System.nanoTime() / TimeUnit.SECONDS.toNanos(30) + "/" + random.nextInt(3);
+        Line get = new Line(client, "get");
+        get.key = key;
+        call(get, line -> read(store.txn().then(Txn.get(key)), line));
+        int choice = random.nextInt(4);
+        if (choice == 0) {
+            call(write(client, "put", key), line -> line.revision = store.put(key, Objects.requireNonNull(line.value)));
+        } else if (choice == 1) {
+            Line swap = write(client, "swap", key);
+            swap.expected = get.seen;
+            Txn unchanged = store.txn().when(get.seen == null ? Txn.absent(key) : Txn.valueIs(key, get.seen));
+            call(swap, line -> read(putting(unchanged.then(Txn.get(key)), line).otherwise(Txn.get(key)), line));
+        }
+    }
+
+    private void bank(String client, SplittableRandom random) throws InterruptedException {
+        List<Entry> accounts = new ArrayList<>();
+        call(new Line(client, "audit"), line -> {
+            Txn.Result result = store.txn().then(Txn.list(BANK)).commit();
+            accounts.addAll(result.list(0));
+            line.number = accounts.stream()
+                    .mapToLong(account -> Long.parseLong(account.text()))
+                    .sum();
+            line.revision = result.revision();
+        });
+        if (accounts.size() == ACCOUNTS) {
+            Entry source = accounts.remove(random.nextInt(accounts.size()));
+            Entry target = accounts.remove(random.nextInt(accounts.size()));
+            int amount = 1 + random.nextInt(50);
+            Txn transfer = store.txn()
+                    .when(Txn.revisionIs(source.key(), source.revision()))
+                    .when(Txn.revisionIs(target.key(), target.revision()))
+                    .then(Txn.put(source.key(), String.valueOf(Long.parseLong(source.text()) - amount)))
+                    .then(Txn.put(target.key(), String.valueOf(Long.parseLong(target.text()) + amount)));
+            call(
+                    new Line(client, "transfer"),
+                    line -> line.revision = transfer.commit().revision());
+        }
+    }
+
+    private void lease(String client, SplittableRandom random) throws InterruptedException {
+        String key = ROOT + "lease/" + client + "#" + writes.incrementAndGet();
+        Line lease = write(client, "lease", key);
+        lease.number = 2L + random.nextInt(3);
+        Duration ttl = Duration.ofSeconds(lease.number);
+        call(lease, line -> line.revision = store.put(key, Objects.requireNonNull(line.value), ttl));
+    }
+
+    private void lock(String client, SplittableRandom random) throws InterruptedException {
+        List<Hold> holds = new ArrayList<>();
+        call(new Line(client, "lock"), line -> {
+            store.tryLock(ROOT + "lock", Duration.ofSeconds(3)).ifPresent(holds::add);
+            line.outcome = holds.isEmpty() ? "failed" : "ok";
+            holds.forEach(hold -> line.number = hold.token());
+        });
+        for (Hold hold : holds) {
+            Conditions.pause(Duration.ofMillis(random.nextInt(200)));
+            call(write(client, "fenced", ROOT + "fenced"), line -> {
+                line.number = hold.token();
+                Txn.Result result =
+                        putting(store.txn().when(hold.guard()), line).commit();
+                line.revision = result.revision();
+                line.outcome = result.succeeded() ? "ok" : "failed";
+            });
+            call(new Line(client, "unlock"), line -> hold.close());
+        }
+    }
+
+    /** The library resumes a watch by itself, so this one lasts until a compaction overtakes it. */
+    private void watch(String client, SplittableRandom random) throws InterruptedException {
+        List<Subscription> watches = new ArrayList<>();
+        try {
+            watches.add(store.watch(ROOT, watched + 1, changes -> delivered(client, changes)));
+            CompletableFuture<Void> ended = watches.get(0).ended().toCompletableFuture();
+            while (!ending && !ended.isDone()) {
+                Conditions.pause(Duration.ofMillis(100));
+            }
+            ended.getNow(null);
+        } catch (CompletionException | CompactedException e) {
+            if (!(e instanceof CompactedException || e.getCause() instanceof CompactedException)) {
+                throw e;
+            }
+            call(new Line(client, "compacted"), line -> {
+                line.revision = store.txn().then(Txn.get(ROOT)).commit().revision();
+                watched = line.revision;
+            });
+        } catch (QuorateException e) { // the watch has not begun
+            call(new Line(client, "watch"), line -> {
+                throw e;
+            });
+        } finally {
+            watches.forEach(Subscription::close);
+        }
+    }
+
+    private void delivered(String client, List<Change> changes) {
+        List<String> events = new ArrayList<>();
+        for (int i = 0; i < changes.size(); i++) {
+            Change change = changes.get(i);
+            events.add(
+                    change.key() + (change.deleted() ? "" : "=" + change.text().split(" ", 2)[0]));
+            if (i + 1 == changes.size() || changes.get(i + 1).revision() != change.revision()) {
+                Line line = new Line(client, "event");
+                line.revision = change.revision();
+                line.events = events;
+                history.add(line);
+                watched = change.revision();
+                events = new ArrayList<>();
+            }
+        }
+    }
+
+    /** Throws the exception with which a worker has ended, if there is one. */
+    void requireRunning() throws ExecutionException, InterruptedException {
+        for (Future<?> worker : workers) {
+            if (worker.isDone()) {
+                worker.get();
+            }
+        }
+    }
+
+    /** Lets the pending calls end, so that the history has each write. */
+    @Override
+    public void close() {
+        ending = true;
+        threads.shutdown();
+        Conditions.await("the end of the Java clients", threads::isTerminated);
+        store.close();
+    }
+}
