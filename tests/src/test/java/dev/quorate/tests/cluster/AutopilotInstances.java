@@ -43,7 +43,8 @@ abstract class AutopilotInstances {
     private final Queue<EmbeddedMember> started = new ConcurrentLinkedQueue<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "start"));
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
-    private final List<Logger> loggers = Stream.of("dev.quorate.server.autopilot", RecoverFiles.class.getName())
+    private final List<Logger> loggers = Stream.of(
+                    "dev.quorate.server.autopilot", "dev.quorate.server.backup", RecoverFiles.class.getName())
             .map(name -> (Logger) LoggerFactory.getLogger(name))
             .toList();
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
