@@ -47,8 +47,12 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
             Command.Authenticate.class,
             AuthCommand.Query.class);
 
-    /** Where the archive continues, and whether a restore can get there. */
-    record Found(End end, Chain chain) {}
+    /**
+     * Where the archive continues, and whether a restore can get there.
+     *
+     * @param gap the first of the entries that the archive will never have; 0 if it continues without a gap
+     */
+    record Found(End end, Chain chain, long gap) {}
 
     /**
      * Finds the end of the archive, and checks that it has no gap since the last full backup.
@@ -91,8 +95,8 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
             return Optional.of(afterGap(timeline, link.index()));
         }
         End end = new End(timeline, link.index(), link.hash(), mark);
-        return Optional.of(
-                new Found(log.isEmpty() && bases.size() > 1 ? endBefore(end, bases.get(1), current) : end, state));
+        Found found = new Found(end, state, 0);
+        return Optional.of(log.isEmpty() && bases.size() > 1 ? before(found, bases.get(1), current) : found);
     }
 
     /**
@@ -150,31 +154,30 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
 
     /** Gives up the entries after an index, which this member has deleted, or has received only as a snapshot. */
     Found afterGap(TimelineId timeline, long index) {
-        LOG.atWarn()
-                .addKeyValue("index", index + 1)
-                .log("the WAL no longer has entries that are not archived; writing a full backup. The moments from"
-                        + " that entry up to the backup cannot be restored");
-        return fromNow(timeline);
+        return new Found(fromNow(timeline).end(), Chain.BROKEN, index + 1);
     }
 
     /** Returns an archive that begins at the last applied entry, and so needs a full backup. */
     Found fromNow(TimelineId timeline) {
         LogMark now = source.mark();
-        return new Found(new End(timeline, now.index(), 0, now), Chain.BROKEN);
+        return new Found(new End(timeline, now.index(), 0, now), Chain.BROKEN, 0);
     }
 
     /** The entries just before a backup are archived too, so that each moment can be restored. */
-    private End endBefore(End backup, Entry earlier, Supplier<@Nullable End> known) throws IOException {
+    private Found before(Found found, Entry earlier, Supplier<@Nullable End> known) throws IOException {
+        End backup = found.end();
         List<SegmentName> chain = SegmentName.chain(catalog.log(backup.timeline(), earlier.index()), earlier.index());
         long index =
                 chain.isEmpty() ? earlier.index() : chain.get(chain.size() - 1).last();
         End current = known.get();
         if (current != null && current.timeline().equals(backup.timeline()) && current.index() == index) {
-            return current;
+            return new Found(current, found.chain(), 0);
+        } else if (index >= backup.index()) {
+            return found;
         }
-        return index < backup.index() && hasEntriesAfter(index)
-                ? new End(backup.timeline(), index, 0, earlier.mark())
-                : backup;
+        return hasEntriesAfter(index)
+                ? new Found(new End(backup.timeline(), index, 0, earlier.mark()), found.chain(), 0)
+                : new Found(backup, found.chain(), index + 1);
     }
 
     private boolean hasEntriesAfter(long index) {

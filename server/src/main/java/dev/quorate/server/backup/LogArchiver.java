@@ -59,6 +59,7 @@ final class LogArchiver {
     private CompletableFuture<Void> upload = CompletableFuture.completedFuture(null); // the last one
     private long dueNanos; // when the next upload is due
     private String failure = ""; // of the last upload
+    private long reportedGap; // each resumption finds a gap again, until a segment follows it
     private boolean closed;
 
     LogArchiver(BackupHost host, ArchiveCheck check, BackupLag lag) {
@@ -99,7 +100,18 @@ final class LogArchiver {
     }
 
     private void continueAt(Found found) {
+        reportGap(found);
         state.continueAt(found.end(), found.chain());
+    }
+
+    private synchronized void reportGap(Found found) {
+        if (found.gap() != 0 && found.gap() != reportedGap) {
+            reportedGap = found.gap();
+            LOG.atWarn()
+                    .addKeyValue("index", found.gap())
+                    .log("the WAL no longer has entries that are not archived; the moments from that entry up to"
+                            + " the next full backup cannot be restored");
+        }
     }
 
     /** Notes the applied entry, and starts an upload if one is due. A former leader uploads what it has noted. */
@@ -133,10 +145,11 @@ final class LogArchiver {
             lag.reach(reached);
             boolean needed = host.cluster().isLeader() || reached.index() < state.lastIndex();
             if (needed && restorable.isPresent() && !check.isInDoubt(timeline, backups)) {
-                end = check.find(timeline.id(), backups, state::end)
-                        .filter(found -> found.chain() == Chain.COMPLETE)
-                        .map(Found::end)
-                        .orElse(null);
+                Found found = check.find(timeline.id(), backups, state::end).orElse(null);
+                if (found != null && found.chain() == Chain.COMPLETE) {
+                    reportGap(found);
+                    end = found.end();
+                }
             }
         }
         state.continueAtOnce(end);

@@ -11,28 +11,43 @@ import dev.quorate.server.offline.BackupFetch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/** The new leader c has the writes that the archive lacks only as a snapshot. */
 class ArchiveGapIT extends AutopilotInstances {
-    @Test
-    void aNewLeaderThatHasUnarchivedWritesOnlyAsASnapshotReportsTheGap() throws Exception {
+    private static final List<String> PEERS = List.of("a", "b");
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewLeaderReportsTheGapThatItLeaves(boolean laterBackupExists) throws Exception {
         Path backups = work.resolve("backups");
-        common.putAll(Map.of("backup-dir", backups.toString(), "backup-log-interval", "1s"));
-        common.putAll(Map.of("snapshot-count", "10", "snapshot-catchup-entries", "1"));
-        Map<String, EmbeddedMember> members = startAll(SEEDS);
+        String unusable = "backup-dir=" + Files.createFile(work.resolve("file")).resolve("backups");
+        common.putAll(Map.of("backup-dir", backups.toString(), "backup-log-interval", "1s", "backup-retention", "999"));
+        Collection<EmbeddedMember> members = startAll(SEEDS).values();
         Conditions.await(
                 "a backup", () -> Files.exists(backups) && !spans(backups).isEmpty());
-        members.values().forEach(EmbeddedMember::close);
+        members.forEach(EmbeddedMember::close);
 
-        // Only c can use the location, and it misses writes of which it then gets a snapshot.
-        Path unusable = Files.createFile(work.resolve("file")).resolve("backups");
-        List<EmbeddedMember> peers = List.copyOf(
-                startAll(List.of("a", "b"), "backup-dir=" + unusable).values());
+        List<EmbeddedMember> writers =
+                List.copyOf(startAll(PEERS, unusable, "snapshot-count=10", "snapshot-catchup-entries=1")
+                        .values());
         for (int i = 0; i < 100; i++) {
-            confirm(() -> peers.get(0).client().put("key", "value"));
+            confirm(() -> writers.get(0).client().put("key", "value"));
         }
+        start("c", unusable).get().close();
+        writers.forEach(EmbeddedMember::close);
+        if (laterBackupExists) {
+            members = startAll(PEERS, "backup-log-interval=0s", "backup-interval=3s")
+                    .values();
+            Conditions.await("a later backup", () -> spans(backups).size() > 1);
+            members.forEach(EmbeddedMember::close);
+        }
+
+        Collection<EmbeddedMember> peers = startAll(PEERS, unusable).values();
         EmbeddedMember c = start("c").get();
         long id = c.maintenance().status().join().header().memberId();
         Conditions.retry(
@@ -48,7 +63,10 @@ class ArchiveGapIT extends AutopilotInstances {
                 },
                 leader -> leader == id);
 
-        Conditions.await("a backup after the gap", () -> spans(backups).size() == 2);
+        Conditions.await("segments after the gap", () -> {
+            confirm(() -> c.client().put("key", "value"));
+            return spans(backups).stream().skip(1).anyMatch(span -> span.segments() > 0);
+        });
         assertThat(hasLogged("cannot be restored")).isTrue();
     }
 
