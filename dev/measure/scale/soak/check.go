@@ -9,10 +9,13 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 )
+
+var deletable = regexp.MustCompile("^" + root + "(lease|lock|flood)/")
 
 // checker judges a history. It prints the first violation of each rule in a line that begins with VIOLATED.
 type checker struct {
@@ -28,7 +31,7 @@ func check(path string) bool {
 		entry := new(record)
 		c.records = append(c.records, must(entry, lines.Decode(entry)))
 	}
-	for _, kind := range strings.Fields("get put swap audit transfer lease lock fenced event") {
+	for _, kind := range strings.Fields("get put swap audit transfer lease lock fenced event compaction") {
 		if len(c.succeeded(kind)) == 0 {
 			c.violate("each kind of call succeeds", "no %s has succeeded", kind)
 		}
@@ -72,6 +75,9 @@ func (c *checker) succeeded(kinds ...string) (found []*record) {
 // All writes are under the watched prefix, so each revision has an event.
 func (c *checker) watches() {
 	const rule = "watches miss and repeat nothing"
+	for _, r := range c.succeeded("read of compacted") {
+		c.violate(rule, "a watch has skipped revisions that still exist: %v", r)
+	}
 	last := map[string]int64{}
 	for _, r := range c.succeeded("event", "compacted") {
 		previous := max(1, last[r.Client])
@@ -92,10 +98,23 @@ func (c *checker) watches() {
 
 // writes compares the outcome of each write with the events.
 func (c *checker) writes() {
-	stored := map[string]int64{}
+	sent, stored, acknowledged := map[string]bool{}, map[string]int64{}, map[int64]*record{}
+	for _, r := range c.records {
+		sent[r.Key+"="+r.Value] = true
+		if other := acknowledged[r.Revision]; r.hasWritten() && other != nil {
+			c.violate("no acknowledged write is lost", "%v has the revision of %v", r, other)
+		} else if r.hasWritten() {
+			acknowledged[r.Revision] = r
+		}
+	}
 	for revision, r := range c.log {
 		for _, event := range r.Events {
-			if _, value, _ := strings.Cut(event, "="); strings.Contains(value, "#") { // no balance, and no holder of a lock
+			_, value, isPut := strings.Cut(event, "=")
+			isUnique := strings.Contains(value, "#") // no balance, and no holder of a lock
+			if (isUnique && !sent[event]) || (!isPut && !deletable.MatchString(event)) {
+				c.violate("each change has a call", "%v", r)
+			}
+			if isUnique {
 				if stored[event] != 0 {
 					c.violate("no write is applied twice", "%s has the revisions %d and %d", event, stored[event], revision)
 				}

@@ -128,6 +128,16 @@ func (w *worker) put(key, padding string, options ...clientv3.OpOption) bool {
 	})
 }
 
+func commit(txn clientv3.Txn, r *record) error {
+	response, err := txn.Commit()
+	if err == nil && response.Succeeded {
+		r.Revision = response.Header.Revision
+	} else if err == nil {
+		r.Outcome = failed
+	}
+	return err
+}
+
 // register reads a register, and then often writes it. The registers change every 30 s, which bounds the checker's work.
 func (w *worker) register() {
 	key, seen := fmt.Sprint(registers, now()/int64(30*time.Second), "/", w.random.IntN(3)), ""
@@ -188,11 +198,7 @@ func (w *worker) bank() {
 		amount = -amount
 	}
 	w.call(record{Kind: "transfer"}, func(ctx context.Context, r *record) error {
-		response, err := w.Txn(ctx).If(unchanged...).Then(puts...).Commit()
-		if err == nil {
-			r.Revision = response.Header.Revision
-		}
-		return err
+		return commit(w.Txn(ctx).If(unchanged...).Then(puts...), r)
 	})
 }
 
@@ -249,13 +255,7 @@ func (w *worker) lock() {
 	}
 	if held {
 		w.call(record{Kind: "fenced", Key: root + "fenced", Value: w.newValue(), Number: token}, func(ctx context.Context, r *record) error {
-			response, err := w.Txn(ctx).If(mutex.IsOwner()).Then(clientv3.OpPut(r.Key, r.Value)).Commit()
-			if err == nil && response.Succeeded {
-				r.Revision = response.Header.Revision
-			} else if err == nil {
-				r.Outcome = failed
-			}
-			return err
+			return commit(w.Txn(ctx).If(mutex.IsOwner()).Then(clientv3.OpPut(r.Key, r.Value)), r)
 		})
 	}
 	if session != nil {
@@ -291,6 +291,10 @@ func (w *worker) watch() {
 	}
 	for response := range w.Watch(ctx, root, clientv3.WithPrefix(), clientv3.WithRev(w.watched+1)) {
 		if response.CompactRevision != 0 {
+			w.call(record{Kind: "read of compacted", Revision: w.watched + 1}, func(ctx context.Context, r *record) error {
+				_, err := w.Get(ctx, root, clientv3.WithRev(max(r.Revision, response.CompactRevision-1)))
+				return err
+			})
 			w.watched = response.CompactRevision
 			w.note(record{Kind: "compacted", Revision: w.watched})
 		}

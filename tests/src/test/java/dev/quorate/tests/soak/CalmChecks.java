@@ -6,13 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.quorate.api.waiting.Conditions;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What must hold once the faults have ended. The clients keep writing meanwhile. */
 final class CalmChecks {
@@ -76,10 +74,11 @@ final class CalmChecks {
     private String restore(Bucket bucket, long revision) throws IOException, InterruptedException {
         Path file = cluster.work.resolve("restored.db");
         Files.deleteIfExists(file);
-        Program fetch = cluster.quoratectl("backup fetch " + bucket.location + " " + file);
-        if (fetch.exitCode() != 0) {
-            history.say("repeating the restore: " + fetch.err().strip());
+        Program fetch = cluster.quoratectl("backup", "fetch", bucket.location, file.toString());
+        if (fetch.exitCode() != 0 && cluster.logged("saved a backup").size() < 2) { // the first may be under way
             return fetch.toString();
+        } else if (fetch.exitCode() != 0) {
+            throw new AssertionError("the bucket restores the current state: " + fetch);
         }
         Program hashed = Program.run(
                 List.of(TestPrograms.etcdProgramOrSkip("etcdutl").toString(), "hashkv", file.toString(), "-w", "json"));
@@ -100,32 +99,38 @@ final class CalmChecks {
 
     /** A leader that lacks unarchived entries may leave a gap between two full backups, but must say so. */
     private void requireReportedGaps(Bucket bucket) throws IOException {
-        Set<Long> listed = listGaps(bucket);
-        if (!gaps.containsAll(listed)) {
-            Conditions.pause(Duration.ofSeconds(3)); // the last segment before a new backup may still be on its way
-            listed.retainAll(listGaps(bucket));
-        }
-        gaps.addAll(listed);
-        if (gaps.size() > cluster.logged("no longer has entries that are not archived")) {
+        // For a moment, retention leaves a record without its backup, and a new backup is ahead of the segments.
+        JsonObject list = Cluster.retry(
+                "a listing without faults that ends with segments",
+                () -> {
+                    Program listing = cluster.quoratectl("backup", "list", bucket.location, "-w", "json");
+                    assertThat(listing.out()).as("the listing: " + listing).isNotEmpty();
+                    return JsonParser.parseString(listing.out()).getAsJsonObject();
+                },
+                json -> json.getAsJsonArray("faults").isEmpty()
+                        && spans(json)
+                                .reduce((earlier, later) -> later)
+                                .filter(last -> number(last, "segments") > 0)
+                                .isPresent());
+        spans(list)
+                .dropWhile(span -> number(span, "segments") == 0) // retention deletes the segments before their backup
+                .skip(1)
+                .forEach(span -> gaps.add(number(span, "firstRevision")));
+        long reported = cluster.logged("no longer has entries that are not archived").stream()
+                .map(line -> line.replaceFirst(".*\"index\"", ""))
+                .distinct()
+                .count();
+        if (gaps.size() > reported) {
             throw new AssertionError("the archive has no silent gap: it has gaps before the revisions " + gaps);
         }
     }
 
-    private Set<Long> listGaps(Bucket bucket) {
-        Program list = Cluster.retry(
-                "a listing without faults",
-                () -> cluster.quoratectl("backup list " + bucket.location + " -w json"),
-                done -> done.out().contains("\"faults\":[]"));
-        return JsonParser.parseString(list.out()).getAsJsonObject().getAsJsonArray("spans").asList().stream()
-                .map(JsonElement::getAsJsonObject)
-                .dropWhile(span -> number(span, "segments") == 0) // retention deletes the segments before their backup
-                .skip(1)
-                .map(span -> number(span, "firstRevision"))
-                .collect(Collectors.toCollection(TreeSet::new));
+    private static Stream<JsonObject> spans(JsonObject list) {
+        return list.getAsJsonArray("spans").asList().stream().map(JsonElement::getAsJsonObject);
     }
 
     private List<String> unexplainedProblems() throws IOException, InterruptedException {
-        Program doctor = cluster.quoratectl("doctor -w json");
+        Program doctor = cluster.quoratectl("doctor", "-w", "json");
         if (!doctor.out().contains("\"quorum\":\"works\"")) {
             return List.of(doctor.toString());
         }
@@ -140,10 +145,11 @@ final class CalmChecks {
 
     /** Matches the problems that count past events for minutes, and those that the scenario causes on purpose. */
     private Pattern explained() {
-        List<String> texts = new ArrayList<>(List.of("the leader was lost \\d+ times", "lost the Raft stream with"));
-        if (history.marks().stream().anyMatch(mark -> mark.name().equals(Faults.PAUSE))) {
-            texts.addAll(List.of("the process was paused", "the disk is slow"));
-        }
+        List<String> texts = new ArrayList<>(List.of(
+                "the leader was lost \\d+ times",
+                "lost the Raft stream with",
+                "the process was paused",
+                "the disk is slow"));
         if (cluster.scenario.quotas) {
             texts.add("the prefix quota on line 1");
         }

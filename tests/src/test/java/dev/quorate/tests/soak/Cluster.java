@@ -49,6 +49,7 @@ final class Cluster implements AutoCloseable {
     final Map<String, String> environment = new HashMap<>(Map.of("no_proxy", "*", "QUORATE_AUTO_ARCHIVE", "false"));
 
     private final TestAuthority authority;
+    private int issues;
     private @Nullable Bucket bucket;
 
     Cluster(Scenario scenario, Path work) throws IOException, InterruptedException {
@@ -122,11 +123,16 @@ final class Cluster implements AutoCloseable {
         return work.resolve(name + ".pem");
     }
 
-    void issueCertificates() throws IOException {
+    /** Replaces all certificates. Returns a host name that only the new ones have. */
+    String issueCertificates() throws IOException {
+        String name = "issue-" + ++issues + ".invalid";
         for (Instance instance : instances()) {
-            issue(instance.name, CertificateSpec.named(instance.name).addresses(network.host(instance.number)));
+            issue(
+                    instance.name,
+                    CertificateSpec.named(instance.name).names(name).addresses(network.host(instance.number)));
         }
         issue("client", CertificateSpec.named("client"));
+        return name;
     }
 
     private void issue(String name, CertificateSpec spec) throws IOException {
@@ -188,14 +194,15 @@ final class Cluster implements AutoCloseable {
 
     /** Runs real etcdctl. The words of the line are separated by spaces. */
     Program etcdctl(List<Instance> members, String line) throws IOException, InterruptedException {
-        return run(TestPrograms.etcdProgramOrSkip("etcdctl"), members, "--command-timeout=3s " + line);
+        return run(TestPrograms.etcdProgramOrSkip("etcdctl"), members, 3, line.split(" "));
     }
 
-    Program quoratectl(String line) throws IOException, InterruptedException {
-        return run(CURRENT.resolveSibling("quoratectl"), voters, "--dial-timeout=10s --command-timeout=10s " + line);
+    Program quoratectl(String... words) throws IOException, InterruptedException {
+        return run(CURRENT.resolveSibling("quoratectl"), voters, 10, words);
     }
 
-    private Program run(Path program, List<Instance> members, String line) throws IOException, InterruptedException {
+    private Program run(Path program, List<Instance> members, int timeoutSeconds, String... words)
+            throws IOException, InterruptedException {
         Map<String, String> variables = new HashMap<>(environment);
         variables.put("ETCDCTL_ENDPOINTS", endpoints(members));
         if (scenario.auth) {
@@ -209,7 +216,8 @@ final class Cluster implements AutoCloseable {
         // Among the busy threads of the members, a restore would otherwise take half a minute.
         variables.put("QUORATE_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
         List<String> command = new ArrayList<>(List.of("nice", "-n", "-10", program.toString()));
-        command.addAll(List.of(line.split(" ")));
+        command.addAll(List.of("--dial-timeout=" + timeoutSeconds + "s", "--command-timeout=" + timeoutSeconds + "s"));
+        command.addAll(List.of(words));
         return Program.run(command, variables);
     }
 
@@ -271,17 +279,17 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Counts the lines with a text in the logs of all starts. */
-    long logged(String text) throws IOException {
-        long count = 0;
+    /** Returns the lines with a text in the logs of all starts. */
+    List<String> logged(String text) throws IOException {
+        List<String> found = new ArrayList<>();
         try (Stream<Path> starts = Files.list(logs())) {
             for (Path start : starts.toList()) {
                 try (Stream<String> lines = Files.lines(start.resolve("log"), StandardCharsets.ISO_8859_1)) {
-                    count += lines.filter(line -> line.contains(text)).count();
+                    lines.filter(line -> line.contains(text)).forEach(found::add);
                 }
             }
         }
-        return count;
+        return found;
     }
 
     @Override

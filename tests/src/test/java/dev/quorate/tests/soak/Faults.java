@@ -17,9 +17,6 @@ import java.util.function.BiPredicate;
 
 /** The faults that lose no data. Each lasts a few seconds, and has ended when its method returns. */
 record Faults(Cluster cluster, History history, SplittableRandom random) {
-    static final String PAUSE = "pause";
-    static final String FULL_DISK = "full disk";
-
     /** Drops the packets between some members, in one direction or in both. */
     void partition() throws IOException, InterruptedException {
         int size = cluster.voters.size();
@@ -37,10 +34,13 @@ record Faults(Cluster cluster, History history, SplittableRandom random) {
                 Map.entry("only to the next member", (from, to) -> to != (from + 1) % size));
         var shape = shapes.get(random.nextInt(shapes.size()));
         double from = begin("partition: " + shape.getKey());
-        cut(shape.getValue(), true);
-        hold(5000);
-        cut(shape.getValue(), false);
-        end("partition", from);
+        try {
+            cut(shape.getValue(), true);
+            hold(5000);
+            cut(shape.getValue(), false);
+        } finally {
+            end("partition", from); // the checker needs it also if another thread has ended the run
+        }
     }
 
     private void cut(BiPredicate<Integer, Integer> shape, boolean cut) throws IOException, InterruptedException {
@@ -107,7 +107,7 @@ record Faults(Cluster cluster, History history, SplittableRandom random) {
             }
             hold(signal.equals("STOP") ? 5000 : 1);
         }
-        end(PAUSE, from);
+        end("pause", from);
     }
 
     private void kill(List<Instance> victims) throws IOException, InterruptedException {
@@ -128,7 +128,7 @@ record Faults(Cluster cluster, History history, SplittableRandom random) {
         victim.locked(victim::fillDisk);
         hold(6000);
         victim.locked(victim::freeDisk);
-        end(FULL_DISK, from);
+        end("full disk", from);
     }
 
     /** Returns the leader half of the time. */
@@ -151,7 +151,7 @@ record Faults(Cluster cluster, History history, SplittableRandom random) {
         history.mark(name, from);
     }
 
-    void hold(int millisMax) {
+    private void hold(int millisMax) {
         Conditions.pause(Duration.ofMillis(random.nextInt(millisMax / 10, millisMax)));
     }
 }

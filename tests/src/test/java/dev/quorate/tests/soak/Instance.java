@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One machine, with its network namespace, its disk and the member on it. Starts and stops need its {@link #lock}. */
 final class Instance implements AutoCloseable {
-    private static final int CLIENT_PORT = 2379;
+    static final int CLIENT_PORT = 2379;
     private static final int TERMINATED = 143;
 
     /** A member that joins exits if it reaches no peer that knows it, or if the autopilot has found it unreachable. */
@@ -134,7 +134,10 @@ final class Instance implements AutoCloseable {
         assertThat(refusing.awaitEnd())
                 .as("exit code of " + name + " with a damaged WAL")
                 .isOne();
-        assertThat(refusing.log()).last().asString().contains("corrupt");
+        assertThat(refusing.log())
+                .last()
+                .asString()
+                .containsPattern(diskWasFull ? "corrupt|" + disk.failure() : "corrupt");
         process = null;
     }
 

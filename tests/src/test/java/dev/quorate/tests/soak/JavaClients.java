@@ -116,6 +116,12 @@ final class JavaClients implements AutoCloseable {
         return txn.then(Txn.put(Objects.requireNonNull(line.key), Objects.requireNonNull(line.value)));
     }
 
+    private static void commit(Txn txn, Line line) {
+        Txn.Result result = txn.commit();
+        line.revision = result.revision();
+        line.outcome = result.succeeded() ? "ok" : "failed";
+    }
+
     private static void read(Txn txn, Line line) {
         Txn.Result result = txn.commit();
         line.seen = result.get(0).map(Entry::text).orElse(null);
@@ -157,9 +163,7 @@ final class JavaClients implements AutoCloseable {
                     .when(Txn.revisionIs(target.key(), target.revision()))
                     .then(Txn.put(source.key(), String.valueOf(Long.parseLong(source.text()) - amount)))
                     .then(Txn.put(target.key(), String.valueOf(Long.parseLong(target.text()) + amount)));
-            call(
-                    new Line(client, "transfer"),
-                    line -> line.revision = transfer.commit().revision());
+            call(new Line(client, "transfer"), line -> commit(transfer, line));
         }
     }
 
@@ -182,10 +186,7 @@ final class JavaClients implements AutoCloseable {
             Conditions.pause(Duration.ofMillis(random.nextInt(200)));
             call(write(client, "fenced", ROOT + "fenced"), line -> {
                 line.number = hold.token();
-                Txn.Result result =
-                        putting(store.txn().when(hold.guard()), line).commit();
-                line.revision = result.revision();
-                line.outcome = result.succeeded() ? "ok" : "failed";
+                commit(putting(store.txn().when(hold.guard()), line), line);
             });
             call(new Line(client, "unlock"), line -> hold.close());
         }

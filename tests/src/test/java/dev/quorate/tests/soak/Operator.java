@@ -34,8 +34,6 @@ final class Operator {
     static final String COMPACTION = "compaction";
     static final String REPLACEMENT = "replacement";
     private static final String LEADER_TRANSFER = "leader transfer";
-    private static final String WIPE = "wiped directory";
-    private static final String DAMAGE = "damaged directory";
 
     private final Cluster cluster;
     private final Scenario scenario;
@@ -59,12 +57,11 @@ final class Operator {
         tasks.put(LEADER_TRANSFER, this::transferLeadership);
         tasks.put("membership change", member -> addAndRemoveSpare());
         if (scenario.mtls) {
-            tasks.put("new certificates", member -> cluster.issueCertificates());
+            tasks.put("new certificates", this::renewCertificates);
         }
         if (!scenario.ageing) {
             tasks.put("rolling restart", member -> restartAll());
-            tasks.put(WIPE, member -> replace(member, false));
-            tasks.put(DAMAGE, member -> replace(member, member.program.equals(Cluster.CURRENT)));
+            tasks.put(REPLACEMENT, this::replace);
         }
         if (!scenario.from.equals("quorate")) {
             tasks.put("upgrade", this::upgrade);
@@ -76,7 +73,8 @@ final class Operator {
         if (pending.isEmpty()) {
             pending.addAll(tasks.keySet());
             // A learner's start would take most of each storm of an ageing run, and replacements have the most cases.
-            pending.addAll(scenario.ageing ? Collections.nCopies(10, LEADER_TRANSFER) : List.of(WIPE, DAMAGE));
+            pending.addAll(
+                    scenario.ageing ? Collections.nCopies(10, LEADER_TRANSFER) : Collections.nCopies(3, REPLACEMENT));
         }
         String name = pending.remove(random.nextInt(pending.size()));
         Instance member = cluster.voters.get(random.nextInt(cluster.voters.size()));
@@ -105,6 +103,26 @@ final class Operator {
                 "the leadership of " + member.name,
                 () -> cluster.etcdctl(cluster.leader().map(List::of).orElse(cluster.voters), "move-leader " + id),
                 done -> done.exitCode() == 0);
+    }
+
+    private void renewCertificates(Instance member) throws IOException {
+        String address = cluster.issueCertificates() + ":" + Instance.CLIENT_PORT;
+        List<String> request = List.of(
+                "curl",
+                "-sS",
+                "-m",
+                "3",
+                "--noproxy",
+                "*",
+                "--resolve",
+                address + ":" + cluster.network.host(member.number),
+                "--cacert",
+                cluster.authorityFile().toString(),
+                "--cert",
+                cluster.identity("client").toString(),
+                "https://" + address + "/version");
+        Cluster.retry(
+                "the new certificate of " + member.name, () -> Program.run(request), done -> done.exitCode() == 0);
     }
 
     private void restartAll() throws IOException, InterruptedException {
@@ -136,13 +154,16 @@ final class Operator {
         cluster.revision(List.of(member));
     }
 
-    private void replace(Instance member, boolean damage) throws IOException, InterruptedException {
-        double from = history.seconds();
+    /** Damages or wipes a data directory, and waits until a new member has taken the place of the old one. */
+    private void replace(Instance member) throws IOException, InterruptedException {
+        boolean damage = random.nextBoolean() && member.program.equals(Cluster.CURRENT);
         String id = cluster.listed(member).orElseThrow().id();
         member.locked(() -> {
             member.kill();
             member.joining = true;
-            if (damage && flipBitInWal(member)) {
+            boolean damaged = damage && flipBitInWal(member);
+            history.mark(damaged ? "damaged directory" : "wiped directory", history.seconds());
+            if (damaged) {
                 member.start();
                 if (scenario.autopilot) {
                     return; // it replaces itself
@@ -171,7 +192,6 @@ final class Operator {
         if (Files.exists(retained)) {
             FileTrees.delete(retained);
         }
-        history.mark(REPLACEMENT, from);
     }
 
     /**
@@ -190,7 +210,7 @@ final class Operator {
                 .results()
                 .map(MatchResult::start)
                 .toList();
-        if (keys.size() < 1000) {
+        if (keys.size() < 400) {
             return false;
         }
         int offset = keys.get(random.nextInt(keys.size() / 2));

@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 
 /**
  * One run of the soak test. Storms of overlapping faults and tasks alternate with calm periods, while clients record
- * their calls. At the end, the checker judges that history. The seed decides the scenario and the order of each kind of
- * fault, but not their timing.
+ * their calls. At the end, the checker judges that history. The seed decides the scenario, but not the timing, on which
+ * later draws depend.
  */
 final class Soak {
     /** The checkout. Tests run in the folder of their module. */
@@ -67,8 +67,6 @@ final class Soak {
             System.exit(2);
             return;
         }
-        Runnable cleanup = () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
-        Runtime.getRuntime().addShutdownHook(new Thread(cleanup, "cleanup"));
         Duration duration = Duration.ofSeconds(Long.parseLong(arguments[1]));
         List<String> violations = new Soak(scenario, duration, Path.of(arguments[0])).run();
         violations.forEach(violation -> System.out.println("VIOLATED: " + violation));
@@ -77,6 +75,8 @@ final class Soak {
 
     /** Returns the violated rules. The folder then has the history, the logs of the members and the plots. */
     List<String> run() throws IOException, InterruptedException {
+        Runnable cleanup = () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+        Runtime.getRuntime().addShutdownHook(new Thread(cleanup, "cleanup"));
         ProcessBuilder build = new ProcessBuilder("go", "build", "-trimpath", "-o", goProgram.toString(), "./soak")
                 .directory(TOP.resolve("dev/measure/scale").toFile());
         build.environment().put("CGO_ENABLED", "0");
@@ -126,16 +126,16 @@ final class Soak {
             CalmChecks checks = new CalmChecks(cluster, history);
             while (System.nanoTime() < end && violations.isEmpty()) {
                 storm.run();
-                javaClients.requireRunning();
-                assertThat(goClients.isAlive())
-                        .as("the Go clients run; see clients.log")
-                        .isTrue();
                 if (violations.isEmpty()) {
                     double from = history.seconds();
                     history.say("calm period");
                     checks.run();
                     history.mark("calm period", from);
                 }
+                javaClients.requireRunning();
+                assertThat(goClients.isAlive())
+                        .as("the Go clients run; see clients.log")
+                        .isTrue();
             }
         } finally {
             if (goClients != null) {
@@ -185,12 +185,14 @@ final class Soak {
     private final class Storm {
         private final Map<Action, Supplier<Duration>> lanes = new LinkedHashMap<>();
 
+        private final SplittableRandom compactions = scenario.random("compactions");
+        private final Operator operator;
+
         Storm(Cluster cluster, History history) {
-            Operator operator = new Operator(cluster, history);
+            operator = new Operator(cluster, history);
             add("partitions", 10_000, new Faults(cluster, history, scenario.random("network"))::partition);
             add("processes", 10_000, new Faults(cluster, history, scenario.random("process"))::strikeProcess);
             add("tasks", 3_000, operator::work);
-            add("compactions", 2_000, operator::compact);
             if (scenario.bucket) {
                 add("outages", 25_000, new Faults(cluster, history, scenario.random("bucket"))::bucketOutage);
             }
@@ -206,10 +208,14 @@ final class Soak {
             long end = System.nanoTime() + STORM.toNanos();
             List<Future<?>> running = new ArrayList<>();
             lanes.forEach((action, pause) -> running.add(repeat(() -> System.nanoTime() < end, pause, action)));
+            Future<?> compacting = repeat(
+                    () -> !running.stream().allMatch(Future::isDone),
+                    () -> Duration.ofMillis(compactions.nextInt(4_000)),
+                    operator::compact);
             Conditions.holdsWithin(
                     Duration.ofDays(1), // each step has a limit of its own
                     Duration.ofMillis(100),
-                    () -> !violations.isEmpty() || running.stream().allMatch(Future::isDone));
+                    () -> !violations.isEmpty() || compacting.isDone());
         }
     }
 
@@ -241,8 +247,8 @@ final class Soak {
                 Locale.ROOT,
                 "%d compactions, %d backups, %d leader changes, %d replaced members",
                 marks.getOrDefault(Operator.COMPACTION, 0L),
-                cluster.logged("saved a backup"),
-                cluster.logged("became leader at term") - 1,
+                cluster.logged("saved a backup").size(),
+                cluster.logged("became leader at term").size() - 1,
                 marks.getOrDefault(Operator.REPLACEMENT, 0L));
     }
 
