@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Gauge of the committed entries that each follower has not confirmed to the leader. A gauge must not block, and only
- * the Raft thread knows the progress, so the gauge reports the last sample. It is NaN for a removed member, and while
- * this member is not the leader. Thread-safe.
+ * the Raft thread knows the progress, so the gauge reports the last sample. It is NaN for a removed member, for one
+ * that has not answered this leader, and while this member is not the leader. Thread-safe.
  */
 final class FollowerLag {
     static final long INTERVAL_MILLIS = 1000;
@@ -42,7 +42,11 @@ final class FollowerLag {
         for (MemberProgress member : members) {
             long id = member.memberId();
             if (id != status.memberId()) {
-                entries.put(id, (double) Math.max(0, status.commitIndex() - member.matchIndex()));
+                // A new leader begins with a match index of 0 for each follower, however much that follower has.
+                boolean unknown = member.matchIndex() == 0
+                        && !member.active()
+                        && member.state().equals("StateProbe");
+                entries.put(id, unknown ? Double.NaN : Math.max(0, status.commitIndex() - member.matchIndex()));
                 if (!last.entries().containsKey(id)) {
                     register(id);
                 }
@@ -54,7 +58,7 @@ final class FollowerLag {
     private void register(long id) {
         metrics.gauge(
                 "quorate_follower_lag_entries",
-                "Committed entries that a follower has not confirmed. NaN unless this member is its leader.",
+                "Committed entries that a follower has not confirmed. NaN unless this member is its leader, and has had an answer.",
                 () -> entries(id),
                 "To",
                 Long.toHexString(id));

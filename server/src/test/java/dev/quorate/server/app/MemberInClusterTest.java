@@ -230,8 +230,13 @@ class MemberInClusterTest {
         assertThat(lag(2)).isZero();
         assertThat(lag(1)).as("no gauge for the leader").isEqualTo(-1);
 
-        test.log.progress = List.of(progress(1, 1), progress(3, 1));
+        test.log.progress = List.of(
+                progress(1, 1),
+                new MemberProgress(3, false, 0, 9, "StateProbe", false),
+                new MemberProgress(4, true, 0, 9, "StateSnapshot", false));
         Conditions.await("no lag of a removed member", () -> Double.isNaN(lag(2)));
+        assertThat(lag(3)).as("a follower that has never answered this leader").isNaN();
+        assertThat(lag(4)).as("a follower that needs a snapshot").isPositive();
         test.log.lead(3);
         assertThat(lag(3)).isNaN();
     }
