@@ -226,6 +226,7 @@ final class Agreement {
             }
             memory.put(name, (long) source.metrics().value("quorate_memory_limit_bytes", "keys") >> 20);
         }
+        boolean simpleTokens = flags.getOrDefault("auth-token", Map.of()).containsValue("simple");
         flags.values().removeIf(values -> Set.copyOf(values.values()).size() == 1);
         flags.forEach((flag, values) -> differs(
                 values.keySet(),
@@ -247,6 +248,10 @@ final class Agreement {
                 members.stream().filter(one -> one.status() != null).findFirst().orElse(null);
         if (accepting == null) {
             return List.of();
+        } else if (!flags.containsKey("auth-token") && simpleTokens) {
+            String reason = "it lacks a simple token that " + survey.name(accepting.id())
+                    + " accepts, as after a restart or a snapshot from the leader; log in again";
+            rejecting.forEach(one -> findings.unchecked(Check.ACCESS, survey.name(one.id()), reason));
         } else if (!flags.containsKey("auth-token")) {
             differs(
                     rejecting.stream().map(one -> survey.name(one.id())).toList(),

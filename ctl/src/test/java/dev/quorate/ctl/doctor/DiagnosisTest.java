@@ -3,6 +3,7 @@ package dev.quorate.ctl.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.DowngradeInfo;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.Member;
@@ -144,6 +145,65 @@ class DiagnosisTest {
             assertThat(doubtful.problems.keySet())
                     .extracting(Findings.Finding::remedy)
                     .containsOnly(Agreement.CHOOSE);
+        }
+    }
+
+    @Test
+    void aMemberThatLacksASimpleTokenHasNoWrongSetting() {
+        List<Member> members = LongStream.rangeClosed(1, 2)
+                .mapToObj(id -> new Member(id, "m" + id, List.of(), List.of("http://h" + id + ":1"), false))
+                .toList();
+        StatusResponse status = new StatusResponse(
+                new ResponseHeader(7, 1, 9, 2),
+                "3.7.1",
+                1,
+                1,
+                1000,
+                1,
+                50,
+                2,
+                50,
+                List.of(),
+                false,
+                "",
+                new DowngradeInfo(false, ""));
+        Map<Check, String> rejected = Map.of(Check.VERSIONS, EtcdError.INVALID_AUTH_TOKEN.text());
+        for (String type : List.of("simple", "jwt")) {
+            String setting = "quorate_setting_info{flag=\"auth-token\",value=\"" + type + "\"} 1\n";
+            Samples second = Samples.parse(setting + "etcd_server_id{server_id=\"2\"} 1\n");
+            List<Source> sources = List.of(
+                    new Source(
+                            "h1:1",
+                            true,
+                            "",
+                            status,
+                            members,
+                            null,
+                            0,
+                            Samples.parse(setting),
+                            "",
+                            List.of(),
+                            new HashMap<>(),
+                            9,
+                            List.of()),
+                    new Source(
+                            "h2:1",
+                            true,
+                            "",
+                            null,
+                            List.of(),
+                            null,
+                            0,
+                            second,
+                            "",
+                            List.of(),
+                            new HashMap<>(rejected),
+                            0,
+                            List.of()));
+            Findings findings = Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW));
+            assertThat((type.equals("simple") ? findings.unchecked : findings.problems).keySet())
+                    .anyMatch(one -> one.text().contains("token that m1 accepts"));
+            assertThat(findings.problems.keySet()).hasSize(type.equals("simple") ? 0 : 1);
         }
     }
 
