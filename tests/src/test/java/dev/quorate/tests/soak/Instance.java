@@ -116,16 +116,25 @@ final class Instance implements AutoCloseable {
         ServerProcess ended = Objects.requireNonNull(process);
         int code = ended.awaitEnd();
         List<String> log = ended.log();
+        String cause = cause(log);
         boolean expected =
                 (joining && log.stream().anyMatch(Pattern.compile(FAILED_JOIN).asPredicate()))
                         || (diskWasFull
                                 && Pattern.compile("does not fit|" + disk.failure())
-                                        .matcher(log.get(log.size() - 1))
+                                        .matcher(cause)
                                         .find());
         if (!expected) {
-            throw new AssertionError("members keep running: start " + starts + " of " + name + " has ended with " + code
-                    + ": " + log.subList(Math.max(0, log.size() - 1), log.size()));
+            throw new AssertionError(
+                    "members keep running: start " + starts + " of " + name + " has ended with " + code + ": " + cause);
         }
+    }
+
+    /** Returns the line that the manual names as the cause of an exit. */
+    private static String cause(List<String> log) {
+        return log.stream()
+                .filter(line -> line.contains("the member has failed and stops"))
+                .findFirst()
+                .orElse(log.isEmpty() ? "" : log.get(log.size() - 1));
     }
 
     /** Waits for the exit of a member that was started on damaged data. */
@@ -134,10 +143,7 @@ final class Instance implements AutoCloseable {
         assertThat(refusing.awaitEnd())
                 .as("exit code of " + name + " with a damaged WAL")
                 .isOne();
-        assertThat(refusing.log())
-                .last()
-                .asString()
-                .containsPattern(diskWasFull ? "corrupt|" + disk.failure() : "corrupt");
+        assertThat(cause(refusing.log())).containsPattern(diskWasFull ? "corrupt|" + disk.failure() : "corrupt");
         process = null;
     }
 
