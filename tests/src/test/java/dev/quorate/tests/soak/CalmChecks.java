@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What must hold once the faults have ended. The clients keep writing meanwhile. */
@@ -75,7 +76,7 @@ final class CalmChecks {
         Path file = cluster.work.resolve("restored.db");
         Files.deleteIfExists(file);
         Program fetch = cluster.quoratectl("backup", "fetch", bucket.location, file.toString());
-        if (fetch.exitCode() != 0 && cluster.logged("saved a backup").size() < 2) { // the first may be under way
+        if (fetch.exitCode() != 0 && awaitsFullBackup(fetch.err())) {
             return fetch.toString();
         } else if (fetch.exitCode() != 0) {
             throw new AssertionError("the bucket restores the current state: " + fetch);
@@ -97,6 +98,22 @@ final class CalmChecks {
         return reached < revision ? "the bucket ends at revision " + reached : "";
     }
 
+    /** A restore may fail until the first full backup, and between a reported gap and the next one. */
+    private boolean awaitsFullBackup(String error) throws IOException {
+        return cluster.logged("saved a backup").size() < 2
+                || reportedGaps().stream().anyMatch(index -> error.contains("lacks the entry " + index + "."));
+    }
+
+    /** Returns the first missing index of each gap of which a member has warned. */
+    private Set<String> reportedGaps() throws IOException {
+        return cluster.logged("no longer has entries that are not archived").stream()
+                .map(line -> JsonParser.parseString(line)
+                        .getAsJsonObject()
+                        .get("index")
+                        .getAsString())
+                .collect(Collectors.toSet());
+    }
+
     /** A leader that lacks unarchived entries may leave a gap between two full backups, but must say so. */
     private void requireReportedGaps(Bucket bucket) throws IOException {
         // For a moment, retention leaves a record without its backup, and a new backup is ahead of the segments.
@@ -116,11 +133,7 @@ final class CalmChecks {
                 .dropWhile(span -> number(span, "segments") == 0) // retention deletes the segments before their backup
                 .skip(1)
                 .forEach(span -> gaps.add(number(span, "firstRevision")));
-        long reported = cluster.logged("no longer has entries that are not archived").stream()
-                .map(line -> line.replaceFirst(".*\"index\"", ""))
-                .distinct()
-                .count();
-        if (gaps.size() > reported) {
+        if (gaps.size() > reportedGaps().size()) {
             throw new AssertionError("the archive has no silent gap: it has gaps before the revisions " + gaps);
         }
     }
