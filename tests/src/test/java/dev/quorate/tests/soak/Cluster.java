@@ -169,7 +169,7 @@ final class Cluster implements AutoCloseable {
         flags.add("--storage=" + (mixed ? Scenario.ENGINES.get(member.number % 3) : scenario.engine));
         flags.add("--peer-transport=" + scenario.transport);
         if (scenario.autopilot) {
-            flags.addAll(List.of("--autopilot", "--autopilot-remove-after=5s"));
+            flags.addAll(List.of("--autopilot", "--autopilot-remove-after=15s"));
         }
         if (scenario.quotas) {
             flags.add("--prefix-quota-file=" + work.resolve("quotas"));
