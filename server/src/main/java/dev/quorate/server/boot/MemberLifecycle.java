@@ -7,6 +7,7 @@ import dev.quorate.log.Logs;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;
+import dev.quorate.server.feature.FeatureException;
 import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.runtime.LibraryConflict;
 import dev.quorate.server.runtime.OpenParts;
@@ -72,7 +73,18 @@ final class MemberLifecycle implements FaultHandler {
     Throwable judged(Throwable cause) {
         Throwable judged = cause;
         for (MemberFeature feature : features) {
-            judged = feature.onFailure(judged);
+            try {
+                judged = feature.onFailure(judged);
+            } catch (FeatureException e) {
+                if (judged instanceof MemberRemovedException) { // the owner of the member must still hear of that
+                    LOG.atError()
+                            .addKeyValue("error", FailureText.withRemedy(e))
+                            .log("cannot record the removal");
+                } else {
+                    judged = new FeatureException(FailureText.withRemedy(e) + ". The member was handling this failure: "
+                            + FailureText.of(judged));
+                }
+            }
         }
         if (judged instanceof RestartException) {
             LOG.atWarn().addKeyValue("reason", judged.getMessage()).log("this member stops, and starts again");
