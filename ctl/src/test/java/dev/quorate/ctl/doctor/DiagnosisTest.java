@@ -83,20 +83,7 @@ class DiagnosisTest {
                 .toList();
         List<Source> sources = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            StatusResponse status = new StatusResponse(
-                    new ResponseHeader(7, id, 9, 2),
-                    "3.7.1",
-                    1,
-                    1,
-                    1000,
-                    1,
-                    50,
-                    2,
-                    50,
-                    List.of(),
-                    false,
-                    "",
-                    new DowngradeInfo(false, ""));
+            StatusResponse status = statusOf(id);
             sources.add(new Source(
                     "h" + id + ":1",
                     true,
@@ -153,20 +140,7 @@ class DiagnosisTest {
         List<Member> members = LongStream.rangeClosed(1, 2)
                 .mapToObj(id -> new Member(id, "m" + id, List.of(), List.of("http://h" + id + ":1"), false))
                 .toList();
-        StatusResponse status = new StatusResponse(
-                new ResponseHeader(7, 1, 9, 2),
-                "3.7.1",
-                1,
-                1,
-                1000,
-                1,
-                50,
-                2,
-                50,
-                List.of(),
-                false,
-                "",
-                new DowngradeInfo(false, ""));
+        StatusResponse status = statusOf(1);
         Map<Check, String> rejected = Map.of(Check.VERSIONS, EtcdError.INVALID_AUTH_TOKEN.text());
         for (String type : List.of("simple", "jwt")) {
             String setting = "quorate_setting_info{flag=\"auth-token\",value=\"" + type + "\"} 1\n";
@@ -207,6 +181,12 @@ class DiagnosisTest {
         }
     }
 
+    private static StatusResponse statusOf(long id) {
+        ResponseHeader header = new ResponseHeader(7, id, 9, 2);
+        return new StatusResponse(
+                header, "3.7.1", 1, 1, 1000, 1, 50, 2, 50, List.of(), false, "", new DowngradeInfo(false, ""));
+    }
+
     private static Stream<String> problemsOfAJoin(String name, String silence, Problem problem, long lag) {
         return findingsOfAJoin(name, silence, problem, lag, 1).map(Findings.Finding::text);
     }
@@ -217,9 +197,7 @@ class DiagnosisTest {
         List<Member> members = List.of(
                 new Member(1, "m1", List.of(), List.of("http://h1:1"), false),
                 new Member(2, name, List.of(), List.of("http://h2:1"), true));
-        ResponseHeader header = new ResponseHeader(7, 1, 9, 2);
-        StatusResponse status = new StatusResponse(
-                header, "3.7.1", 1, 1, 1000, 1, 50, 2, 50, List.of(), false, "", new DowngradeInfo(false, ""));
+        StatusResponse status = statusOf(1);
         Samples page = Samples.parse("etcd_network_active_peers{Local=\"1\",Remote=\"2\"} " + connected + "\n"
                 + "quorate_follower_lag_entries{To=\"2\"} " + lag);
         Samples none = Samples.parse("");
