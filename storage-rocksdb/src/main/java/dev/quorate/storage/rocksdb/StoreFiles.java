@@ -59,7 +59,7 @@ final class StoreFiles {
     private static void checkManifest(Path directory) throws IOException {
         String name = Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1)
                 .strip();
-        if (!name.startsWith("MANIFEST-") || !Files.isRegularFile(directory.resolve(name))) {
+        if (!name.matches("MANIFEST-[0-9]+") || !Files.isRegularFile(directory.resolve(name))) {
             throw new StorageException(
                     "cannot open the store in " + directory + ": its file CURRENT names no MANIFEST that is there",
                     null);

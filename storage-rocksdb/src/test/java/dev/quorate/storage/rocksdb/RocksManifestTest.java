@@ -23,6 +23,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damaged manifests that RocksDB must not read, because some cause an infinite loop. */
 final class RocksManifestTest {
@@ -132,9 +134,11 @@ final class RocksManifestTest {
         assertThatCode(() -> open().close()).doesNotThrowAnyException();
     }
 
-    @Test
-    void refusesACurrentFileWithoutItsManifest() throws IOException {
-        Files.writeString(directory.resolve("CURRENT"), "MANIFEST-999999\n");
+    /** No file name can contain the zero byte, and under the C locale none can contain the accented letter. */
+    @ParameterizedTest
+    @ValueSource(strings = {"MANIFEST-999999", "MANIFEST-\0x", "MANIFEST-é"})
+    void refusesACurrentFileWithoutItsManifest(String name) throws IOException {
+        Files.writeString(directory.resolve("CURRENT"), name + "\n");
         assertThatThrownBy(this::open)
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("CURRENT")
