@@ -177,7 +177,7 @@ public final class ServerProcess implements AutoCloseable {
      * @throws InterruptedException if the caller is interrupted
      */
     public void signal(String name) throws IOException, InterruptedException {
-        int code = new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid()))
+        int code = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()) // kill(1) may be missing
                 .inheritIO()
                 .start()
                 .waitFor();

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.harness;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 
 /** Locates the programs that the black-box tests run. */
@@ -61,6 +63,13 @@ public final class TestPrograms {
         }
         Assumptions.assumeTrue(found, variable + " does not name a folder that contains " + name);
         return program;
+    }
+
+    /** Skips the test unless a program such as {@code git} is on the {@code PATH}. */
+    public static void skipWithout(String program) throws IOException, InterruptedException {
+        Assumptions.assumeTrue(
+                Program.run(List.of("sh", "-c", "command -v " + program)).exitCode() == 0,
+                program + " is not installed");
     }
 
     /**

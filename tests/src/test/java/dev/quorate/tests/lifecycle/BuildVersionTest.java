@@ -4,6 +4,7 @@ package dev.quorate.tests.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.tests.harness.Program;
+import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,6 +35,7 @@ class BuildVersionTest {
     })
     void namesTimeAndCommit(String commands, String expected, @TempDir Path work)
             throws IOException, InterruptedException {
+        TestPrograms.skipWithout("git");
         Path script = Path.of("../dist/src/main/launch/build-version").toAbsolutePath();
 
         Program result = Program.run(List.of(

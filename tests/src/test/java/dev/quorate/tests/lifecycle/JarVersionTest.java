@@ -4,6 +4,7 @@ package dev.quorate.tests.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.tests.harness.Program;
+import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ class JarVersionTest {
 
     @Test
     void followsTheCommitAndKeepsAnUnchangedJar() throws IOException, InterruptedException {
+        TestPrograms.skipWithout("git");
         String commit = "+20200102010405." + run(MODULE).strip();
         Path jar = work.resolve("module/target/a.jar");
 

@@ -2,7 +2,6 @@
 package dev.quorate.tests.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.Quorate;
 import dev.quorate.tests.harness.Program;
@@ -87,7 +86,7 @@ class LimitedFileSystemIT {
     }
 
     private Path compileStandIn() throws IOException, InterruptedException {
-        assumeTrue(Program.run(List.of("sh", "-c", "command -v cc")).exitCode() == 0, "needs a C compiler");
+        TestPrograms.skipWithout("cc");
         Path source = Files.writeString(work.resolve("limited.c"), STAND_IN);
         Path library = work.resolve("limited.so");
         Program cc = Program.run(

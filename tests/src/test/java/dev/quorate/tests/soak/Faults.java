@@ -103,7 +103,7 @@ record Faults(Cluster cluster, History history, SplittableRandom random) {
         for (String signal : List.of("STOP", "CONT")) {
             for (ServerProcess process : victim.running().stream().toList()) { // a full disk may end it meanwhile
                 Program.run(List.of(
-                        "kill", "-" + signal, String.valueOf(process.handle().pid())));
+                        "sh", "-c", "kill -" + signal + " " + process.handle().pid()));
             }
             hold(signal.equals("STOP") ? 5000 : 1);
         }

@@ -2,12 +2,10 @@
 package dev.quorate.tests.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.api.bucket.S3Server;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.tests.harness.Network;
-import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +27,7 @@ class SoakIT {
             throws IOException, InterruptedException {
         TestPrograms.etcdProgramOrSkip("etcdctl");
         S3Server.toolOrSkip("weed");
-        assumeTrue(Program.run(List.of("sh", "-c", "command -v go")).exitCode() == 0, "Go is not installed");
+        TestPrograms.skipWithout("go");
         try (Network probe = Network.cuttableIfPermitted(1)) {
             probe.skipUnlessCuttable();
         }
