@@ -52,6 +52,7 @@ final class SpaceMonitor {
     private boolean warned;
     private boolean hadAlarm;
     private boolean raising;
+    private boolean writtenSinceAlarm; // the engine may count a write only some ticks later
     private boolean defragmenting;
 
     SpaceMonitor(Member member, Volume volume, Actions actions, Environment environment, Executor thread) {
@@ -146,9 +147,9 @@ final class SpaceMonitor {
      * Raises the alarm if this member votes and is full.
      *
      * @param caughtUp false until the member has caught up after its startup
-     * @param checksQuota true after writes: those that other members have admitted pass no check of this quota
+     * @param written true after writes: those that other members have admitted pass no check of this quota
      */
-    void tick(boolean caughtUp, boolean checksQuota) {
+    void tick(boolean caughtUp, boolean written) {
         boolean alarm = hasAlarm();
         if (alarm && !hadAlarm) {
             backoff.reset();
@@ -158,6 +159,8 @@ final class SpaceMonitor {
             measureDisk();
         }
         filledByReplay = diskFull && (filledByReplay || !caughtUp);
+        writtenSinceAlarm = (writtenSinceAlarm || written) && !(alarm && caughtUp);
+        boolean checksQuota = writtenSinceAlarm && caughtUp;
         long quota = state.quota().limitBytes();
         if (!alarm
                 && !raising

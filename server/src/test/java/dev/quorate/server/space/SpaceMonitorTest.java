@@ -6,9 +6,11 @@ import static dev.quorate.server.app.TestMember.voter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.alarm.Quota;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.waiting.Conditions;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandHeader;
 import dev.quorate.schema.Commands;
@@ -19,17 +21,21 @@ import dev.quorate.server.feature.Actions;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.SystemClock;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A member whose disk is full while it lacks an entry of its leader. */
+/** A member whose disk or quota is full while it lacks an entry of its leader. */
 class SpaceMonitorTest {
     private static final long RESERVE_BYTES = 1 << 20;
     private static final List<Bytes> MISSED =
             List.of(Commands.encode(CommandHeader.of(1), new Command.Put(PutRequest.of(Bytes.utf8("k"), Bytes.EMPTY))));
 
     private long freeBytes;
+    private Executor thread = Runnable::run;
 
     private SpaceMonitor monitorOf(TestMember test) {
         test.connect(2).log.lead(2);
@@ -37,7 +43,7 @@ class SpaceMonitorTest {
         Environment environment = LogReplay.environment(
                 new SystemClock(), new ScheduledThreadPoolExecutor(0, task -> new Thread(task, "unused")));
         Volume volume = new Volume(RESERVE_BYTES, () -> freeBytes);
-        return new SpaceMonitor(test.member, volume, new Actions(Metrics.NONE, null), environment, Runnable::run);
+        return new SpaceMonitor(test.member, volume, new Actions(Metrics.NONE, null), environment, thread);
     }
 
     @Test
@@ -53,6 +59,59 @@ class SpaceMonitorTest {
             freeBytes = 0;
             monitor.tick(true, false);
             assertThat(monitor.hasAlarm()).isTrue();
+        }
+    }
+
+    @Test
+    void checksTheQuotaForWritesThatWereAppliedBeforeItHadCaughtUp() {
+        freeBytes = Integer.MAX_VALUE;
+        try (TestMember test = new TestMember(voter(1), voter(2))) {
+            SpaceMonitor monitor = monitorOf(test);
+            test.unusedBytes = Quota.DEFAULT_BYTES;
+            monitor.tick(false, true);
+            assertThat(monitor.hasAlarm()).isFalse();
+
+            monitor.tick(true, false);
+
+            Conditions.await("the alarm", monitor::hasAlarm);
+        }
+    }
+
+    @Test
+    void checksTheQuotaWhenTheEngineCountsAWriteLate() {
+        freeBytes = Integer.MAX_VALUE;
+        try (TestMember test = new TestMember(voter(1), voter(2))) {
+            SpaceMonitor monitor = monitorOf(test);
+            monitor.tick(true, true);
+            test.unusedBytes = Quota.DEFAULT_BYTES;
+
+            monitor.tick(true, false);
+
+            Conditions.await("the alarm", monitor::hasAlarm);
+        }
+    }
+
+    @Test
+    void checksTheQuotaAgainForWritesThatWereAppliedDuringACheck() {
+        Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+        thread = tasks::add;
+        freeBytes = Integer.MAX_VALUE;
+        try (TestMember test = new TestMember(voter(1), voter(2))) {
+            SpaceMonitor monitor = monitorOf(test);
+            Runnable catchUp = test.log.miss(MISSED);
+            test.unusedBytes = Quota.DEFAULT_BYTES;
+            monitor.tick(true, true);
+            test.unusedBytes = 0;
+            catchUp.run();
+            Conditions.await("the result of the first check", () -> !tasks.isEmpty());
+            test.unusedBytes = Quota.DEFAULT_BYTES;
+            monitor.tick(true, true);
+            tasks.remove().run();
+            assertThat(monitor.hasAlarm()).isFalse();
+
+            monitor.tick(true, false);
+
+            Conditions.await("the alarm", monitor::hasAlarm);
         }
     }
 
