@@ -122,8 +122,12 @@ final class SpaceMonitor {
                 state.keyMemory().problem().isPresent());
     }
 
+    private boolean isDefragmenting() {
+        return defragmenting || member.maintenance().isDefragmenting();
+    }
+
     SpaceUsage usage() {
-        if (defragmenting || member.maintenance().isDefragmenting()) {
+        if (isDefragmenting()) {
             return sizes(freeBytes(), Work.DEFRAGMENTING);
         }
         long revision = state.store().compactRevision();
@@ -160,7 +164,7 @@ final class SpaceMonitor {
         }
         filledByReplay = diskFull && (filledByReplay || !caughtUp);
         writtenSinceAlarm = (writtenSinceAlarm || written) && !(alarm && caughtUp);
-        boolean checksQuota = writtenSinceAlarm && caughtUp;
+        boolean checksQuota = writtenSinceAlarm && caughtUp && (written || !isDefragmenting()); // a copy takes space
         long quota = state.quota().limitBytes();
         if (!alarm
                 && !raising

@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.alarm.Quota;
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.AlarmAction;
+import dev.quorate.api.model.AlarmRequest;
+import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.waiting.Conditions;
@@ -112,6 +115,36 @@ class SpaceMonitorTest {
             monitor.tick(true, false);
 
             Conditions.await("the alarm", monitor::hasAlarm);
+        }
+    }
+
+    @Test
+    void anIdleLeaderRaisesNoAlarmDuringADefragmentationOrAfterADisarm() {
+        Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+        thread = tasks::add;
+        freeBytes = Integer.MAX_VALUE;
+        try (TestMember test = new TestMember(voter(1), voter(2))) {
+            SpaceMonitor monitor = monitorOf(test);
+            test.log.lead(1);
+            monitor.tick(true, true);
+            test.unusedBytes = Quota.DEFAULT_BYTES;
+            monitor.defragment();
+            Conditions.await("the defragmentation", () -> !tasks.isEmpty());
+            test.unusedBytes = Quota.DEFAULT_BYTES;
+            monitor.tick(true, false);
+            assertThat(monitor.hasAlarm()).isFalse();
+
+            tasks.remove().run();
+            monitor.tick(true, false);
+            assertThat(monitor.hasAlarm()).isTrue();
+
+            tasks.remove().run();
+            monitor.tick(true, false);
+            TestMember.get(test.services()
+                    .maintenance()
+                    .alarm(new AlarmRequest(AlarmAction.DEACTIVATE, 1, AlarmType.NOSPACE)));
+            monitor.tick(true, false);
+            assertThat(monitor.hasAlarm()).isFalse();
         }
     }
 
