@@ -122,12 +122,8 @@ final class SpaceMonitor {
                 state.keyMemory().problem().isPresent());
     }
 
-    private boolean isDefragmenting() {
-        return defragmenting || member.maintenance().isDefragmenting();
-    }
-
     SpaceUsage usage() {
-        if (isDefragmenting()) {
+        if (defragmenting || member.maintenance().isDefragmenting()) {
             return sizes(freeBytes(), Work.DEFRAGMENTING);
         }
         long revision = state.store().compactRevision();
@@ -164,12 +160,7 @@ final class SpaceMonitor {
         }
         filledByReplay = diskFull && (filledByReplay || !caughtUp);
         writtenSinceAlarm = (writtenSinceAlarm || written) && !(alarm && caughtUp);
-        boolean checksQuota = writtenSinceAlarm && caughtUp && (written || !isDefragmenting()); // a copy takes space
-        long quota = state.quota().limitBytes();
-        if (!alarm
-                && !raising
-                && isVoter()
-                && (diskFull || (checksQuota && quota >= 0 && state.engine().sizeOnDisk() >= quota))) {
+        if (!alarm && !raising && isVoter() && (diskFull || (writtenSinceAlarm && caughtUp && exceedsQuota(written)))) {
             raising = true;
             String reason = (diskFull ? "the disk is nearly full: " : "the store has reached its quota: ")
                     + sizes(freeBytes(), Work.NONE).describe();
@@ -183,6 +174,17 @@ final class SpaceMonitor {
                         raising = false;
                     }));
         }
+    }
+
+    /** Without a write, the space that a compaction or a defragmentation takes while it runs does not count. */
+    private boolean exceedsQuota(boolean written) {
+        long quota = state.quota().limitBytes();
+        boolean exceeds = quota >= 0 && state.engine().sizeOnDisk() >= quota;
+        if (!exceeds || written) {
+            return exceeds;
+        }
+        SpaceUsage usage = usage();
+        return usage.work() != Work.COMPACTING && usage.work() != Work.DEFRAGMENTING && usage.size() >= quota;
     }
 
     /** Returns whether it has raised the alarm. A member that was behind first frees the space of the past. */
@@ -245,8 +247,8 @@ final class SpaceMonitor {
         SpaceUsage before = usage();
         if (SpaceDecision.isDue(before, hasAlarm() || !isVoter() || filledByReplay)) {
             defragmenting = true;
-            var unused = member.maintenance()
-                    .defragment()
+            var unused = CompletableFuture.completedFuture(member.maintenance())
+                    .thenCompose(maintenance -> maintenance.defragment()) // throws if the pool is full
                     .whenComplete((done, failure) -> thread.execute(() -> {
                         defragmentations.report(failure);
                         if (failure == null) {

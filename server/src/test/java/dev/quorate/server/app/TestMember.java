@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -63,6 +64,12 @@ public final class TestMember implements AutoCloseable {
 
     /** Added to the size on disk, until a defragmentation. */
     public volatile long unusedBytes;
+
+    /** Added to the size on disk, until a flush. */
+    public volatile long unflushedBytes;
+
+    /** Whether the pools reject tasks. */
+    public volatile boolean poolsFull;
 
     private final Thread testThread = Thread.currentThread();
 
@@ -104,10 +111,11 @@ public final class TestMember implements AutoCloseable {
         }
         if (method.getName().equals("flush")) {
             flushesOnPool.add(onPool.get());
+            unflushedBytes = 0;
         } else if (method.getName().equals("compact")) {
             unusedBytes = 0;
         } else if (method.getName().equals("sizeOnDisk")) {
-            return rows.sizeOnDisk() + unusedBytes;
+            return rows.sizeOnDisk() + unusedBytes + unflushedBytes;
         }
         try {
             return method.invoke(rows, arguments);
@@ -169,6 +177,9 @@ public final class TestMember implements AutoCloseable {
     }
 
     private void runPooled(String pool, Runnable task) {
+        if (poolsFull) {
+            throw new RejectedExecutionException(pool);
+        }
         pooled.add(pool);
         onPool.set(true);
         try {

@@ -11,6 +11,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.AlarmAction;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.waiting.Conditions;
@@ -145,6 +146,42 @@ class SpaceMonitorTest {
                     .alarm(new AlarmRequest(AlarmAction.DEACTIVATE, 1, AlarmType.NOSPACE)));
             monitor.tick(true, false);
             assertThat(monitor.hasAlarm()).isFalse();
+        }
+    }
+
+    @Test
+    void anIdleLeaderRaisesNoAlarmForThePendingDeletionsOfACompaction() {
+        freeBytes = Integer.MAX_VALUE;
+        try (TestMember test = new TestMember(voter(1), voter(2))) {
+            SpaceMonitor monitor = monitorOf(test);
+            test.log.lead(1);
+            assertThat(test.member.spaceAlarm().checkOwnTerm()).isTrue();
+            TestMember.get(test.services().kv().put(PutRequest.of(Bytes.utf8("k"), Bytes.EMPTY)));
+            monitor.tick(true, true);
+            TestMember.get(test.services().kv().compact(new CompactionRequest(2, true)));
+            TestMember.get(test.member.state().compactor().whenDone());
+            test.unflushedBytes = Quota.DEFAULT_BYTES;
+
+            monitor.tick(true, false);
+            assertThat(monitor.hasAlarm()).isFalse();
+
+            test.unusedBytes = Quota.DEFAULT_BYTES;
+            monitor.tick(true, false);
+            assertThat(monitor.hasAlarm()).isTrue();
+        }
+    }
+
+    @Test
+    void aDefragmentationThatThePoolRejectsDoesNotCountAsRunning() {
+        freeBytes = Integer.MAX_VALUE;
+        try (TestMember test = new TestMember(voter(1), voter(2))) {
+            SpaceMonitor monitor = monitorOf(test);
+            test.unusedBytes = Quota.DEFAULT_BYTES;
+            test.poolsFull = true;
+
+            monitor.defragment();
+
+            assertThat(monitor.usage().work()).isEqualTo(SpaceUsage.Work.BACKING_OFF);
         }
     }
 
