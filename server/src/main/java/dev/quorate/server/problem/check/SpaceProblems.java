@@ -74,10 +74,11 @@ final class SpaceProblems {
         StorageEngine engine = state.engine();
         double quota = state.quota().limitBytes() > 0 ? state.quota().limitBytes() : Double.NaN;
         long size = engine.sizeOnDisk();
-        long used = size;
-        if (size > StoreSpace.HISTORY_SHARE * quota) {
-            // Before the first estimate, an engine may have to read all rows to tell their size.
-            used = Double.isNaN(liveShare) ? size : Math.min(size, engine.sizeInUse());
+        boolean large = size > StoreSpace.HISTORY_SHARE * quota;
+        // Before the first estimate, an engine may have to read all rows to tell their size.
+        long used = large && !Double.isNaN(liveShare) ? Math.min(size, engine.sizeInUse()) : size;
+        forgetOutdatedPrefixes(used);
+        if (large) {
             estimateIfDue(List.of(store.revision(), used));
         }
         MemoryShare keys = environment.memory().share(MemoryBudget.Use.KEYS);
@@ -89,7 +90,7 @@ final class SpaceProblems {
                         used / quota,
                         leased ? Double.NaN : memory,
                         state.keyMemory().hasSupersededVersions() ? liveShare : 1,
-                        size > StoreSpace.HISTORY_SHARE * quota ? deletedShare : Double.NaN,
+                        large ? deletedShare : Double.NaN,
                         revision,
                         revision - Math.max(1, store.compactRevision()),
                         store.count(new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY)))
@@ -130,6 +131,15 @@ final class SpaceProblems {
                     .withRemedy(ProblemCode.CLIENTS_LEASES.remedy()
                             + (fill ? ". If all are needed, raise the heap size on all members" : ""))
                     .withDetails(sources.isEmpty() ? "" : "the grants within two minutes were " + sources));
+        }
+    }
+
+    /** A sample of a store that has since doubled or halved would name the wrong keys, so the next one is due. */
+    private void forgetOutdatedPrefixes(long used) {
+        if (!estimating.get() && !prefixes.isEmpty() && (used > 2 * estimated.get(1) || 2 * used < estimated.get(1))) {
+            prefixes = Map.of();
+            estimated = List.of();
+            nextEstimateNanos = environment.clock().monotonicNanos();
         }
     }
 

@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.problem.check;
+
+import static dev.quorate.server.app.TestMember.voter;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.model.CompactionRequest;
+import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.problem.Problem;
+import dev.quorate.server.app.TestMember;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.Pools;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class SpaceProblemsTest {
+    private static final int QUOTA_BYTES = 1 << 20;
+
+    private final Queue<Runnable> estimates = new ArrayDeque<>();
+
+    /** Each reading takes a second, so the pause after an estimate outlasts the test. */
+    private final Clock clock = new Clock() {
+        private long seconds;
+
+        @Override
+        public long monotonicNanos() {
+            return TimeUnit.SECONDS.toNanos(++seconds);
+        }
+
+        @Override
+        public long wallMillis() {
+            return 0;
+        }
+    };
+
+    @Test
+    @SuppressWarnings("NullAway") // the check needs only the clock, one pool and the memory
+    void namesNoPrefixFromBeforeTheStoreWasEmptiedAndFilledAgain() {
+        Pools pools = new Pools(null, null, null, estimates::add, null);
+        Environment environment =
+                new Environment(clock, Metrics.NONE, null, pools, null, null, null, null, MemoryBudget.ofJvm(), null);
+        try (TestMember test = new TestMember(
+                config -> config.withService(service -> service.withQuotaBytes(QUOTA_BYTES)), voter(1))) {
+            test.log.lead(1);
+            SpaceProblems space = new SpaceProblems(test.member.state(), () -> "", environment, () -> 1L << 40, 0);
+            fill(test, "/old/");
+            assertThat(detailsOf(space)).containsExactly("");
+            assertThat(detailsOf(space)).containsExactly("\"/old/\" has about 100 % of the bytes");
+
+            var kv = test.services().kv();
+            TestMember.get(kv.deleteRange(DeleteRangeRequest.of(KeyRange.prefix(Bytes.utf8("/old/")))));
+            TestMember.get(
+                    kv.compact(new CompactionRequest(test.member.state().store().revision(), true)));
+            assertThat(detailsOf(space)).isEmpty();
+            fill(test, "/new/");
+
+            assertThat(detailsOf(space)).containsExactly("");
+            assertThat(detailsOf(space)).containsExactly("\"/new/\" has about 100 % of the bytes");
+        }
+    }
+
+    private static void fill(TestMember test, String prefix) {
+        Bytes value = Bytes.wrap(new byte[QUOTA_BYTES / 10]);
+        for (int i = 0; i < 9; i++) {
+            TestMember.get(test.services().kv().put(PutRequest.of(Bytes.utf8(prefix + i), value)));
+        }
+    }
+
+    /** Polls the check, and then runs the estimate that it has started. */
+    private List<String> detailsOf(SpaceProblems space) {
+        List<String> details = space.problems().stream().map(Problem::details).toList();
+        while (!estimates.isEmpty()) {
+            estimates.remove().run();
+        }
+        return details;
+    }
+}
