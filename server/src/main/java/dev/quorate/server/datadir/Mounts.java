@@ -9,6 +9,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
 /** Finds the parts of a data directory that an operator has put elsewhere, by a mount or a symbolic link. */
@@ -25,8 +26,10 @@ public final class Mounts {
         }
         List<Path> found = new ArrayList<>();
         if (Files.isDirectory(root)) {
-            for (String name : StoreFolders.suffixes(root, "")) {
-                found.addAll(in(root.resolve(name)));
+            try (Stream<Path> entries = Files.list(root)) { // as text, a name may not fit the charset of the locale
+                for (Path entry : entries.sorted().toList()) {
+                    found.addAll(in(entry));
+                }
             }
         }
         return found;
