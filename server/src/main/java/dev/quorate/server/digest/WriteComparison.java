@@ -277,6 +277,18 @@ public final class WriteComparison {
         }
     }
 
+    /** Returns the members that a majority outvotes. */
+    public synchronized List<Verdict> verdicts() {
+        return problems().stream()
+                .filter(ProblemCode.HASHES_MINORITY::is)
+                .map(one -> Long.parseUnsignedLong(one.subject(), 16))
+                .map(id -> {
+                    Difference range = differences.getOrDefault(id, differences.values().iterator().next());
+                    return new Verdict(id, range.after(), range.last(), Long.MAX_VALUE);
+                })
+                .toList();
+    }
+
     /** Returns a problem for each member that a majority outvotes, and for each other peer that differs. */
     public synchronized List<Problem> problems() {
         if (differences.isEmpty()) {
