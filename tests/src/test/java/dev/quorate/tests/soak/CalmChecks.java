@@ -27,11 +27,7 @@ final class CalmChecks {
     private final History history;
     private final Set<Long> gaps = new TreeSet<>(); // the first revision after each gap in the archive
 
-    private final Set<Long> gapsOfTheRelease = new TreeSet<>();
-    private boolean releaseHasRun; // since the last check
-
     CalmChecks(Cluster cluster, History history) {
-        releaseHasRun = cluster.scenario.from.equals("release");
         this.cluster = cluster;
         this.history = history;
     }
@@ -105,7 +101,6 @@ final class CalmChecks {
     /** A restore may fail until the first full backup, and between a reported gap and the next one. */
     private boolean awaitsFullBackup(String error) throws IOException {
         return cluster.logged("saved a backup").size() < 2
-                || (releaseHasRun && error.contains("lacks the entry"))
                 || reportedGaps().stream().anyMatch(index -> error.contains("lacks the entry " + index + "."));
     }
 
@@ -137,10 +132,7 @@ final class CalmChecks {
         spans(list)
                 .dropWhile(span -> number(span, "segments") == 0) // retention deletes the segments before their backup
                 .skip(1)
-                .map(span -> number(span, "firstRevision"))
-                .filter(revision -> !gapsOfTheRelease.contains(revision))
-                .forEach((releaseHasRun ? gapsOfTheRelease : gaps)::add); // a leader of 0.0.6 may not report its gap
-        releaseHasRun = cluster.voters.stream().anyMatch(member -> !member.program.equals(Cluster.CURRENT));
+                .forEach(span -> gaps.add(number(span, "firstRevision")));
         if (gaps.size() > reportedGaps().size()) {
             throw new AssertionError("the archive has no silent gap: it has gaps before the revisions " + gaps);
         }
