@@ -34,8 +34,7 @@ final class Download extends InputStream {
     }
 
     private ResponseInputStream<GetObjectResponse> request(@Nullable String range) throws IOException {
-        return store.call(
-                "read",
+        return store.read(
                 name,
                 s3 -> s3.getObject(
                         request -> request.bucket(url.bucket())

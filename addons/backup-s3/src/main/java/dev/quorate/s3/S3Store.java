@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,9 @@ import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
 import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** A prefix of a bucket, on AWS or on a compatible service. Each request has three attempts. */
 final class S3Store implements ObjectStore {
@@ -78,10 +81,50 @@ final class S3Store implements ObjectStore {
             return request.apply(client());
         } catch (RuntimeException e) {
             if (e instanceof NoSuchKeyException && (action.equals("read") || action.equals("delete"))) {
-                throw new NoSuchFileException(locate(name), null, "no such object");
+                throw missing(name);
             }
             throw S3Failures.translate(cannot(action, name), e, action.equals("read"), credentials);
         }
+    }
+
+    /**
+     * Sends a request that reads an object. Some services deny access to a missing object, such as Ceph if the
+     * permission to list is limited to a prefix. After a denial, the listing therefore decides whether it exists.
+     */
+    <T> T read(String name, Function<S3Client, T> request) throws IOException {
+        Optional<T> permitted = call("read", name, s3 -> {
+            try {
+                return Optional.of(request.apply(s3));
+            } catch (S3Exception e) {
+                if (e.awsErrorDetails() == null
+                        || !"AccessDenied".equals(e.awsErrorDetails().errorCode())) {
+                    throw e;
+                }
+                return Optional.empty();
+            }
+        });
+        if (permitted.isPresent()) {
+            return permitted.get();
+        } else if (isUnlisted(name)) {
+            throw missing(name);
+        }
+        return call("read", name, request); // it may have been stored since the denial
+    }
+
+    private boolean isUnlisted(String name) throws TransientException {
+        try {
+            Page page = list(name, "", "");
+            return page.next().isEmpty()
+                    && page.items().stream().map(Item::name).noneMatch(name::equals);
+        } catch (TransientException e) {
+            throw e;
+        } catch (IOException e) {
+            return false; // the caller reports the denied read
+        }
+    }
+
+    private NoSuchFileException missing(String name) {
+        return new NoSuchFileException(locate(name), null, "no such object");
     }
 
     /** Returns a failure of the whole location. */
@@ -108,6 +151,8 @@ final class S3Store implements ObjectStore {
                 s3 -> s3.listObjectsV2(request -> request.bucket(url.bucket())
                         .prefix(root + prefix)
                         .delimiter("/")
+                        // XML cannot hold every name. The SDK decodes the names if the service has encoded them.
+                        .encodingType(EncodingType.URL)
                         .startAfter(after.isEmpty() || !token.isEmpty() ? null : root + after)
                         .continuationToken(token.isEmpty() ? null : token)));
         List<Item> found = Stream.concat(

@@ -435,7 +435,9 @@ class FaultyServiceTest {
         ObjectStore store = store(head -> error(status, code, message));
         ObjectStore resumed = store(head -> head.contains("Range: ")
                 ? error(status, code, message)
-                : response(200, "ETag: e\r\n", "abcdef").replace("def", ""));
+                : head.contains("list-type")
+                        ? listing(entry("p/a"))
+                        : response(200, "ETag: e\r\n", "abcdef").replace("def", ""));
         for (ObjectStore each : List.of(store, resumed)) {
             assertThatIOException()
                     .isThrownBy(() -> each.get("a").readAllBytes())
@@ -596,6 +598,52 @@ class FaultyServiceTest {
                 .filteredOn(head -> head.startsWith("PUT"))
                 .extracting(head -> Integer.parseInt(header(head, "Content-Length")))
                 .containsExactly(13 << 20, 13 << 20, 1 << 20);
+    }
+
+    private static String entry(String key) {
+        return "<Contents><Key>" + key + "</Key><Size>3</Size></Contents>";
+    }
+
+    @Test
+    void listsNamesThatXmlCannotHoldAndDecodesOnlyEncodedListings() throws IOException {
+        ObjectStore encoding = store(head -> listing(
+                head.contains("encoding-type=url")
+                        ? "<EncodingType>url</EncodingType>" + entry("p/a%1B+%2B")
+                                + "<CommonPrefixes><Prefix>p/b%01/</Prefix></CommonPrefixes>"
+                        : entry("p/a&#x1b; +")));
+        assertThat(encoding.list("", "", "").items()).extracting(Item::name).containsExactly("a\033 +", "b\001/");
+        ObjectStore literal = store(head -> listing(entry("p/a+100%")));
+        assertThat(literal.list("", "", "").items()).extracting(Item::name).containsExactly("a+100%");
+    }
+
+    private ObjectStore denyingReads(String listing) throws IOException {
+        return store(head -> head.contains("list-type") ? listing : error(403, "AccessDenied", ""));
+    }
+
+    @Test
+    void takesADeniedObjectForMissingOnlyIfACompleteListingLacksIt() {
+        assertThatIOException()
+                .isThrownBy(() -> denyingReads(listing(entry("p/ab"))).get("a"))
+                .isInstanceOf(NoSuchFileException.class);
+        assertThatIOException()
+                .isThrownBy(() -> denyingReads(error(500, "InternalError", "")).get("a"))
+                .isInstanceOf(TransientException.class);
+        for (String listing : List.of(
+                listing(entry("p/a")),
+                listing("<NextContinuationToken>t</NextContinuationToken>"),
+                error(403, "AccessDenied", ""))) {
+            assertThatIOException()
+                    .isThrownBy(() -> denyingReads(listing).get("a"))
+                    .isExactlyInstanceOf(IOException.class)
+                    .withMessageContainingAll("cannot read", "access is denied");
+        }
+    }
+
+    @Test
+    void readsAnObjectThatAppearsBetweenTheDenialAndTheListing() throws IOException {
+        List<String> responses =
+                List.of(error(403, "AccessDenied", ""), listing(entry("p/a")), response(200, "ETag: e\r\n", "abc"));
+        assertThat(store(head -> responses.get(requests.size() - 1)).get("a")).hasContent("abc");
     }
 
     @Test
