@@ -3,16 +3,23 @@ package dev.quorate.tests.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.Quorate;
 import dev.quorate.api.bucket.S3Server;
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.model.LeaseTimeToLiveResponse;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.tests.harness.ClusterProcess;
+import dev.quorate.tests.harness.FileTrees;
 import dev.quorate.tests.harness.Member;
+import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -25,6 +32,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -240,6 +249,75 @@ class OldDataDirIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "empty"})
+    void continuesOrRestoresTheLaterOfTwoTimelines(String data) throws IOException, InterruptedException {
+        Path files = work.resolve("unpacked");
+        unpack("timelines-356672da.tar.gz", "timelines", files);
+        Path backups = files.resolve("backups");
+        try (ServerProcess server = onlySeed()
+                .dataDir(files.resolve(data))
+                .flags("--backup-dir=" + backups, "--initial-snapshot=" + backups)
+                .start()) {
+            assertThat(etcdctl(server, "get", "", "--prefix"))
+                    .isEqualTo("k1\nfirst\nk2\narchived\nk3\nrestored\nk4\narchived\n");
+        }
+    }
+
+    @Test
+    void waitsForAChoiceIfOnlyTheRecordOfATimelineIsLeft() throws IOException, InterruptedException {
+        unpack("timelines-356672da.tar.gz", "timelines/backups", work.resolve("backups"));
+        Files.delete(work.resolve("backups/backup-2027-01-01T09-51-49Z.db"));
+        Files.delete(work.resolve("backups/.backup-2027-01-01T09-51-49Z.db.record"));
+        FileTrees.delete(work.resolve("backups/archive"));
+        try (ServerProcess server = onlySeed()
+                .flags("--initial-snapshot=" + work.resolve("backups"))
+                .spawn()) {
+            server.awaitLine("#timelines=");
+            assertThat(server.log()).anyMatch(line -> line.contains("-310324bb352c8b7d"));
+        }
+    }
+
+    /** The member runs without its peers, so it can know the verdict only from its own file. */
+    @ParameterizedTest
+    @ValueSource(strings = {"m1", "m3"})
+    void remembersWhichMemberWasOutvoted(String name) throws IOException, InterruptedException {
+        unpack("differences-356672da.tar.gz", "differences/" + name, work.resolve("data"));
+        String metrics = ServerCommand.url(Ports.next());
+        try (ServerProcess server = ServerCommand.quorate(work)
+                .member(name, "unix://" + name + ":2380")
+                .flags("--listen-metrics-urls=" + metrics)
+                .process(builder -> builder.directory(work.toFile()))
+                .spawn()) {
+            assertThat(awaitBody(
+                            metrics + "/problems",
+                            json -> json.contains("hashes.") || !server.handle().isAlive()))
+                    .as("the problems of a member with the log %s", server.log())
+                    .containsOnlyOnce("\"code\":\"hashes.minority\"")
+                    .contains("\"code\":\"hashes.minority\",\"subject\":\"35a121d38bed26e1\"") // m3
+                    .doesNotContain("hashes.differ");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"h2", "rocksdb", "bbolt"})
+    void continuesALeaseFromItsSavedTime(String storage) throws IOException, InterruptedException, ExecutionException {
+        unpack("leases-356672da.tar.gz", "leases/" + storage, work.resolve("data"));
+        long granted = Duration.ofDays(1).toSeconds();
+        try (Quorate store = Quorate.builder("file:" + work.resolve("data") + "?storage=" + storage)
+                .timeLimit(Duration.ofSeconds(30))
+                .open()) {
+            Leases leases = store.services().leases();
+            long id = leases.leases().get().ids().get(0);
+            LeaseTimeToLiveResponse saved = leases.timeToLive(id, true).get();
+            assertThat(saved.keys()).containsExactly(Bytes.utf8("leased"));
+            assertThat(saved.grantedTtlSeconds()).isEqualTo(granted);
+            assertThat(saved.ttlSeconds()).isBetween(granted - 1000, granted - 100);
+            leases.keepAlive(id).get();
+            assertThat(leases.timeToLive(id, false).get().ttlSeconds()).isGreaterThan(saved.ttlSeconds());
+        }
+    }
+
     @Test
     void enforcesAFileOfQuotaRules() throws IOException, InterruptedException {
         Path files = unpackArchive();
@@ -248,22 +326,33 @@ class OldDataDirIT {
                 .dataDir(files.resolve("data"))
                 .flags("--prefix-quota-file=" + files.resolve("quotas"))
                 .start()) {
-            HttpClient client = HttpClient.newHttpClient();
-            HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.endpoint() + "/quotas"))
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .timeout(Duration.ofMinutes(1))
-                    .build();
-            assertThat(Conditions.retry(
-                            "the end of the count",
-                            () -> client.send(request, HttpResponse.BodyHandlers.ofString())
-                                    .body(),
-                            json -> !json.contains("\"counting\":true")))
+            assertThat(awaitBody(
+                            "http://" + server.endpoint() + "/quotas", json -> !json.contains("\"counting\":true")))
                     .isEqualTo(expected);
             etcdctl(server, "put", "k4", "third");
             assertThat(server.etcdctl("put", "k5", "fourth", "--command-timeout=30s")
                             .err())
                     .contains("prefix quota exceeded");
         }
+    }
+
+    private static String awaitBody(String url, Predicate<String> accepted) {
+        HttpClient client = HttpClient.newHttpClient();
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
+                .version(HttpClient.Version.HTTP_1_1)
+                .timeout(Duration.ofMinutes(1))
+                .build();
+        return Conditions.retry(
+                "the expected response of " + url,
+                () -> {
+                    try {
+                        return client.send(request, HttpResponse.BodyHandlers.ofString())
+                                .body();
+                    } catch (ConnectException starting) {
+                        return starting.toString();
+                    }
+                },
+                accepted);
     }
 
     private Path unpackArchive() throws IOException, InterruptedException {
@@ -317,6 +406,32 @@ class OldDataDirIT {
                     .isEqualTo("saved/changed\nold\nsaved/deleted\nold\n" + (leases ? "saved/leased\nold\n" : ""));
             assertThat(etcdctl(server, "get", "applied/", "--prefix"))
                     .isEqualTo("applied/added\nnew\napplied/changed\nnew\n");
+        }
+    }
+
+    /** The plan records the first 64 writes, and lacks the outcome of the next 64, which the undo therefore leaves. */
+    @ParameterizedTest
+    @CsvSource({"--resume, 0, changed 172, 300", "--undo, 1, 64 in doubt, 64"})
+    void finishesAnInterruptedRollback(String action, int exitCode, String summary, int oldValues)
+            throws IOException, InterruptedException {
+        Path files = work.resolve("unpacked");
+        unpack("rollback-356672da.tar.gz", "rollback", files);
+        try (ServerProcess server =
+                ServerCommand.quorate(work).dataDir(files.resolve("data")).start()) {
+            Program rollback = Program.run(List.of(
+                    CTL,
+                    "rollback",
+                    action + "=" + files.resolve("interrupted.plan"),
+                    "--yes",
+                    "--endpoints=" + server.endpoint(),
+                    "--command-timeout=30s"));
+            assertThat(rollback.exitCode()).as("%s", rollback).isEqualTo(exitCode);
+            assertThat(rollback.out()).contains(summary);
+            assertThat(etcdctl(server, "get", "app/", "--prefix", "--print-value-only")
+                            .lines())
+                    .hasSize(300)
+                    .filteredOn("old"::equals)
+                    .hasSize(oldValues);
         }
     }
 

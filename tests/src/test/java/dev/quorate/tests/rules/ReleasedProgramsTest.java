@@ -69,6 +69,11 @@ class ReleasedProgramsTest {
     }
 
     @Test
+    void runsAProgramThatReopensItsStore() throws IOException, InterruptedException {
+        assertThat(run("356672da", "Reopened")).containsExactly("true", "true", "true", "false", "true", "false");
+    }
+
+    @Test
     void compilesTheirSources() {
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler()
@@ -86,7 +91,8 @@ class ReleasedProgramsTest {
                         PROGRAMS.resolve("Recipes.java").toString(),
                         PROGRAMS.resolve("Coordination.java").toString(),
                         PROGRAMS.resolve("Problems.java").toString(),
-                        PROGRAMS.resolve("Expiring.java").toString());
+                        PROGRAMS.resolve("Expiring.java").toString(),
+                        PROGRAMS.resolve("Reopened.java").toString());
         assertThat(status).as(messages.toString(StandardCharsets.UTF_8)).isZero();
     }
 
