@@ -97,7 +97,10 @@ public final class Programs {
         add(root, "Concurrency commands", RecipeCommands.all());
         add(root, "Authentication commands", AuthCommands.all());
         if (own) {
-            add(root, "Cluster maintenance commands", List.of(DoctorCommand.create(), OfflineCommands.recovery()));
+            add(
+                    root,
+                    "Cluster maintenance commands",
+                    List.of(DoctorCommand.create(), OfflineCommands.recovery(), OfflineCommands.liftVerdict()));
             add(root, "Browse, export and import commands", BrowseCommands.all());
             add(
                     root,

@@ -29,6 +29,8 @@ public enum ProblemCode {
     STALL_PAUSES("give the member more CPU, and check for swapping and long garbage collections"),
     HASHES_MINORITY("delete nothing; \"quoratectl doctor\" checks whether that member can be replaced"),
     HASHES_DIFFER("delete nothing; \"quoratectl doctor\" compares all members"),
+    HASHES_NO_SOURCE("start the members that are down, and delete nothing: a good member that has caught up takes over."
+            + " If each good member needs a snapshot, stop the outvoted one and recover from a good one"),
     ALARMS_NOSPACE("\"quoratectl doctor\" names the step that is missing"),
     ALARMS_CORRUPT("\"quoratectl doctor\" shows which member differs"),
     QUOTA_KEYS("`quoratectl du` shows what takes the space. Raise --quota-backend-bytes on all members, or save a"

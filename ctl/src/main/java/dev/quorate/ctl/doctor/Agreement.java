@@ -135,7 +135,7 @@ final class Agreement {
                         && survey.hasQuorumWithout(odd)
                         && haveOneHashWithout(odd)) {
                     String remedy =
-                            "save a snapshot of it, since it may have a write that the others lack. Then replace it: "
+                            "save its keys with \"quoratectl export\", since it may have a write that the others lack. Then replace it: "
                                     + survey.replacement(odd);
                     findings.problem(Check.HASHES, survey.name(odd), verdict.cause(), remedy);
                     return true;

@@ -53,6 +53,11 @@ public final class OfflineCommands {
         return RecoverCommand.create();
     }
 
+    /** Creates the command that accepts the data of an outvoted member. */
+    public static Command liftVerdict() {
+        return LiftVerdictCommand.create();
+    }
+
     /** Creates the command that converts data of etcd's v2 API. */
     public static Command migration() {
         return V2MigrationCommand.create();

@@ -30,8 +30,13 @@ public record LogRoom(LongSupplier storeBytes, LongSupplier spareBytes) {
         return logBytes > SHORT_LOG_BYTES && logBytes / 4 > storeBytes.getAsLong();
     }
 
-    /** Returns whether this much of the log may stay: it takes at most half of the space that would be spare. */
+    /** Returns whether this much of the log may stay, although a snapshot could replace it. */
     boolean mayKeep(long logBytes) {
-        return isWorthSending(logBytes) && logBytes <= spareBytes.getAsLong();
+        return isWorthSending(logBytes) && fits(logBytes);
+    }
+
+    /** Returns whether this much of the log takes at most half of the space that would be spare. */
+    boolean fits(long logBytes) {
+        return logBytes != Long.MAX_VALUE && logBytes <= spareBytes.getAsLong();
     }
 }

@@ -7,6 +7,7 @@ import dev.quorate.raft.core.RaftCore;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.LogReader;
 import dev.quorate.raft.spi.MemberProgress;
+import dev.quorate.raft.spi.SnapshotGuard;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,8 +32,13 @@ import org.slf4j.Logger;
 final class OldEntries {
     private static final Logger LOG = Logs.of(OldEntries.class);
 
-    /** @param slice null if the log cannot serve this follower, so that it needs a snapshot */
-    record Loaded(long memberId, long first, LogReader.@Nullable Slice slice) {}
+    /**
+     * The result of a read.
+     *
+     * @param slice null if the follower needs a snapshot
+     * @param byChoice whether a snapshot is only cheaper, and the log may have the entries
+     */
+    record Loaded(long memberId, long first, LogReader.@Nullable Slice slice, boolean byChoice) {}
 
     private record Request(long memberId, long first, long committed, boolean afterSnapshot) {}
 
@@ -41,6 +47,7 @@ final class OldEntries {
     private final RaftCore core;
     private final SlowFollowers slowFollowers;
     private final SnapshotPacing pacing;
+    private final SnapshotGuard guard;
     private final LogStage logStage;
     private final Consumer<Loaded> mailbox;
     private final Workers.Worker worker;
@@ -56,12 +63,14 @@ final class OldEntries {
             RaftConfig config,
             NodeParts parts,
             SlowFollowers slowFollowers,
+            SnapshotGuard guard,
             Workers workers,
             Consumer<Loaded> mailbox) {
         this.reader = reader;
         limits = config.limits();
         pacing = new SnapshotPacing(config.times());
         this.slowFollowers = slowFollowers;
+        this.guard = guard;
         this.mailbox = mailbox;
         core = parts.core();
         logStage = parts.logStage();
@@ -82,7 +91,13 @@ final class OldEntries {
         Loaded last = loaded.get(memberId);
         if (last != null && last.first == first && last.slice != null) {
             return last.slice.entries();
-        } else if (!serves(memberId, first) || (last != null && last.first == first)) {
+        }
+        boolean maySend = guard.maySend();
+        if (!serves(memberId, first) || (last != null && last.first == first && (maySend || !last.byChoice))) {
+            if (!maySend) {
+                guard.withheld(memberId);
+                return List.of();
+            }
             return limits.keepsMoreOnDemand() && pacing.delays(memberId) ? List.of() : null;
         }
         if (loading.add(memberId)) {
@@ -98,7 +113,7 @@ final class OldEntries {
      * a follower that has got a snapshot is served, or it would need the next one at once.
      */
     private boolean serves(long memberId, long first) {
-        return first > 1 && (limits.keepsMoreOnDemand() || slowFollowers.contains(memberId));
+        return first > 1 && (limits.keepsMoreOnDemand() || slowFollowers.contains(memberId) || !guard.maySend());
     }
 
     /** See {@link LogStorage#droppedTerm}. The log may have released an entry since it was read. */
@@ -155,22 +170,26 @@ final class OldEntries {
 
     private void work() {
         for (Request request = requests.poll(); request != null; request = requests.poll()) {
-            mailbox.accept(new Loaded(request.memberId, request.first, read(request)));
+            long bytes = reader.bytesFrom(request.first);
+            boolean byChoice = guard.maySend()
+                    && (!limits.room().isWorthSending(bytes)
+                            || (!request.afterSnapshot && limits.room().prefersSnapshot(bytes)));
+            mailbox.accept(new Loaded(request.memberId, request.first, byChoice ? null : read(request), byChoice));
         }
         givenUp = needs.stream()
-                .filter(need -> !limits.room().mayKeep(reader.bytesFrom(need)))
+                .filter(need -> !mayKeep(reader.bytesFrom(need)))
                 .max(Long::compare)
                 .orElse(0L);
     }
 
+    private boolean mayKeep(long logBytes) {
+        return guard.maySend() ? limits.room().mayKeep(logBytes) : limits.room().fits(logBytes);
+    }
+
     private LogReader.@Nullable Slice read(Request request) {
         try {
-            long bytes = reader.bytesFrom(request.first);
-            return limits.room().isWorthSending(bytes)
-                            && (request.afterSnapshot || !limits.room().prefersSnapshot(bytes))
-                    ? reader.read(request.first, request.committed, RaftNode.MESSAGE_BYTES_MAX)
-                            .orElse(null)
-                    : null;
+            return reader.read(request.first, request.committed, RaftNode.MESSAGE_BYTES_MAX)
+                    .orElse(null);
         } catch (UncheckedIOException e) {
             LOG.atWarn()
                     .addKeyValue("to", Long.toHexString(request.memberId))

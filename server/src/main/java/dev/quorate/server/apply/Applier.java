@@ -72,7 +72,7 @@ public final class Applier implements StateMachine {
     private final RequestTimes times;
     private final KeyMemory memory;
     private final SnapshotTransfer transfer;
-    private final WriteSums sums = new WriteSums();
+    private final WriteSums sums;
     private final WriteBatch batch = new WriteBatch();
     private final List<Proposal<?>> appliedProposals = new ArrayList<>();
     private final List<Long> rejectedConfChanges = new ArrayList<>();
@@ -110,7 +110,9 @@ public final class Applier implements StateMachine {
             CommandStage commands,
             MembershipApplier members,
             ApplyListeners listeners,
-            SnapshotTransfer transfer) {
+            SnapshotTransfer transfer,
+            WriteSums sums) {
+        this.sums = sums;
         this.engine = engine;
         this.confState = SnapshotTransfer.confState(engine);
         this.writer = writer;
@@ -122,10 +124,6 @@ public final class Applier implements StateMachine {
         this.times = listeners.times();
         this.memory = listeners.memory();
         this.transfer = transfer;
-    }
-
-    public WriteSums sums() {
-        return sums;
     }
 
     /** Sets the pending proposals. Until then, each entry is treated as proposed by another member. */

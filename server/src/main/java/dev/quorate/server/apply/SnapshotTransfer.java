@@ -15,6 +15,7 @@ import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.raft.spi.StateSnapshot;
 import dev.quorate.schema.Buckets;
+import dev.quorate.server.digest.Quarantine;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Stopwatch;
 import dev.quorate.server.transfer.OutgoingSnapshot;
@@ -47,6 +48,7 @@ public final class SnapshotTransfer {
     private final ReceivedSnapshots received;
     private final PeerCalls calls;
     private final TransferProgress progress;
+    private final Quarantine quarantine;
     private final Runnable onInstalled;
     private final Stopwatch saves;
     private final Stopwatch syncs;
@@ -68,7 +70,9 @@ public final class SnapshotTransfer {
             Environment environment,
             ReceivedSnapshots received,
             PeerCalls calls,
+            Quarantine quarantine,
             Runnable onInstalled) {
+        this.quarantine = quarantine;
         this.state = state;
         this.format = environment.snapshots();
         saves = new Stopwatch(
@@ -99,6 +103,9 @@ public final class SnapshotTransfer {
         if (known == null) {
             throw new IllegalStateException("no snapshot format is on the class path: add quorate-storage-bbolt");
         }
+        quarantine.refusal().ifPresent(reason -> {
+            throw new IllegalStateException(reason);
+        });
         StorageSnapshot rows = state.engine().snapshot();
         try {
             Snapshot snapshot = new Snapshot(mark(rows), state.membership().snapshotFileContent());
@@ -108,7 +115,14 @@ public final class SnapshotTransfer {
             return new StateSnapshot(
                     snapshot,
                     new OutgoingSnapshot(
-                            rows, bytes, known, calls, progress, open::decrementAndGet, state.onStorageFailure()));
+                                    rows,
+                                    bytes,
+                                    known,
+                                    calls,
+                                    progress,
+                                    open::decrementAndGet,
+                                    state.onStorageFailure())
+                            .abortedBy(quarantine::refusal));
         } catch (RuntimeException e) {
             rows.close();
             state.onStorageFailure().accept(e);
@@ -193,6 +207,7 @@ public final class SnapshotTransfer {
                                     },
                                     keys));
         }
+        quarantine.installed(snapshot.index());
         onInstalled.run();
         applied(snapshot.index());
         log("applied snapshot", before, snapshot);

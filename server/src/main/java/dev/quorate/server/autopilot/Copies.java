@@ -30,6 +30,7 @@ final class Copies {
     private final Notices notices;
     private final InstanceStore store;
     private volatile @Nullable IntactCopy best;
+    private volatile Bytes verdicts = Bytes.EMPTY;
 
     Copies(LocalInstance self, Steps steps, Notices notices, InstanceStore store) {
         this.self = self;
@@ -48,6 +49,7 @@ final class Copies {
         SortedMap<String, Bytes> aside = store.readAside();
         if (own == null || !own.hasData() || (own.stage() == Stage.MEMBER && aside.isEmpty())) {
             best = null;
+            verdicts = store.readVerdicts(null);
             return;
         }
         Position latest =
@@ -70,6 +72,12 @@ final class Copies {
             }
         }
         best = found;
+        verdicts = store.readVerdicts(found == null ? null : found.place());
+    }
+
+    /** Returns the verdicts that lie with the latest data that the last check has found. */
+    Bytes verdicts() {
+        return verdicts;
     }
 
     private boolean isIntact(@Nullable String place) {

@@ -12,6 +12,7 @@ import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.DifferencesFile;
 import dev.quorate.server.datadir.MemberCheck;
 import dev.quorate.server.datadir.Mounts;
 import dev.quorate.server.datadir.RecoverFiles;
@@ -222,6 +223,11 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
         return MemberCheck.readLog(place == null ? member : copyAt(place))
                 .map(log -> new Position(log.lastTerm(), log.lastIndex()))
                 .orElse(null);
+    }
+
+    @Override
+    public Bytes readVerdicts(@Nullable String place) {
+        return new DifferencesFile(place == null ? member : copyAt(place)).readForRecovery();
     }
 
     @Override

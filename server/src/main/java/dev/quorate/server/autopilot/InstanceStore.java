@@ -62,6 +62,9 @@ public interface InstanceStore {
     @Nullable
     Position readEnd(@Nullable String place);
 
+    /** Returns the encoded {@code ComparisonRecord} of the data at a place as in {@link #verify}. */
+    Bytes readVerdicts(@Nullable String place);
+
     /** Throws an {@link AutopilotException} with a remedy if there is data, and it cannot be set aside. */
     void checkMovable();
 

@@ -10,6 +10,7 @@ import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;
+import dev.quorate.server.autopilot.decision.IntactCopy;
 import dev.quorate.server.autopilot.decision.JoinDecision;
 import dev.quorate.server.autopilot.decision.RecoveryDecision;
 import dev.quorate.server.autopilot.state.Instance;
@@ -112,10 +113,13 @@ final class MemberAutopilot {
         ConsensusStatus status =
                 end == null ? null : member.replication().consensus().status();
         long leader = status != null && hasLeader(status) ? status.leaderId() : 0;
+        Position copyEnd = end == null ? null : copies.endLaterThan(end);
+        Bytes verdicts = end == null || copyEnd != null
+                ? copies.verdicts()
+                : member.quarantine().record();
         return new Report(
                 now.in(Stage.MEMBER, now.lineage().endingAt(end), membership.members(), false, now.repair()),
-                new Report.Status(
-                        leader != 0, applying, false, true, leader, end == null ? null : copies.endLaterThan(end)));
+                new Report.Status(leader != 0, applying, false, true, leader, copyEnd, verdicts));
     }
 
     private CompletionStage<Bytes> answer(Bytes request) {
@@ -210,7 +214,11 @@ final class MemberAutopilot {
                 end,
                 !self.isSeed() || now.status().copyEnd() != null,
                 seeds.reports(survey),
-                survey);
+                survey,
+                ports.store()
+                        .readVerdicts(copies.laterThan(ownEnd())
+                                .map(IntactCopy::place)
+                                .orElse(null)));
         boolean hasMarkedCopy = ports.store().readAside().values().stream()
                 .map(Instance::tryDecode)
                 .anyMatch(copy -> copy != null && copy.isMarkedCorrupt());

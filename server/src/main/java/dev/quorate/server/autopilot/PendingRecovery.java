@@ -132,7 +132,14 @@ final class PendingRecovery {
         if (trigger == Trigger.FLAG) {
             others.keySet().retainAll(self.seeds().members().keySet());
         }
-        RecoveryDecision decision = new RecoveryDecision(trigger, self.now(), end, exports, others, survey);
+        RecoveryDecision decision = new RecoveryDecision(
+                trigger,
+                self.now(),
+                end,
+                exports,
+                others,
+                survey,
+                parts.ports().store().readVerdicts(copy == null ? null : copy.place()));
         Result result = decision.beforeRaft(log, self.seeds().members().size(), self.hasMoved(), hasListened);
         Refusal refusal = result.refusal();
         if (result.action() == Action.LISTEN) {

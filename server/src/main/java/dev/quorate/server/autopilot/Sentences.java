@@ -24,6 +24,7 @@ import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.digest.Quarantine;
 import dev.quorate.server.timeline.Position;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -338,7 +339,13 @@ final class Sentences {
     /** Returns a line for each instance, and a last line with the refusal or, without one, the plan. */
     static String comparison(RecoveryDecision decision, @Nullable Refusal refusal) {
         SortedMap<String, String> lines = withoutAnswers(decision.survey());
-        decision.others().forEach((name, other) -> lines.put(name, describeLog(other, decision.own())));
+        decision.others()
+                .forEach((name, other) -> lines.put(
+                        name,
+                        describeLog(other, decision.own())
+                                + (decision.isOutvoted(other)
+                                        ? ", but is outvoted, so a recovery gives up its later writes"
+                                        : "")));
         lines.put(decision.own().name(), "(this instance) has " + describe(decision.end()));
         return join(lines, "\n") + "\n" + (refusal == null ? plan(decision) : refusal(refusal, decision));
     }
@@ -367,6 +374,7 @@ final class Sentences {
     static String refusal(Refusal refusal, RecoveryDecision decision) {
         String name = refusal.name();
         return switch (refusal.reason()) {
+            case OUTVOTED -> Quarantine.noSurvivor(decision.outvotedId());
             case OWN_LEADER -> "this instance has a leader";
             case MAJORITY_REACHABLE -> "a majority of the voters is reachable and has its data";
             case OTHER_SETTINGS ->

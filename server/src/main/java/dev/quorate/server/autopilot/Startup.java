@@ -358,7 +358,8 @@ final class Startup implements AutoCloseable {
                         pending != null && pending.mayForce(),
                         true,
                         0,
-                        copies.endLaterThan(Objects.requireNonNullElse(end, Position.START))));
+                        copies.endLaterThan(Objects.requireNonNullElse(end, Position.START)),
+                        copies.verdicts()));
     }
 
     private synchronized CompletionStage<Bytes> answer(Bytes request) {

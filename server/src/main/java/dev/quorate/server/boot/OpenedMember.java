@@ -107,6 +107,11 @@ final class OpenedMember implements StartupSequence.Opened {
     public RaftNode startRaft(MemberAssembly assembly, StoredLog content, RaftLog log, Set<Long> asked)
             throws IOException {
         V2Filter state = machine.filterV2Data(assembly.member());
+        DataDir data = stored.dataDir();
+        assembly.member()
+                .loadDifferences(
+                        data == null ? new DifferencesFile(null) : data.differences(),
+                        content.snapshot().index());
         machine.releasePeerPorts();
         CompletableFuture<Void> admission = Admission.await(
                 stored.identity(), asked, config.peers().advertiseUrls(), ports.peers(), ports.environment());
@@ -126,7 +131,7 @@ final class OpenedMember implements StartupSequence.Opened {
         parts.own(member::stop);
         parts.own(ports.environment().problems());
         DataDir data = stored.dataDir();
-        member.compareWrites(data == null ? new DifferencesFile(null) : data.differences());
+        member.compareWrites();
         if (data != null) {
             ports.environment().problems().watch(data::problems);
         }

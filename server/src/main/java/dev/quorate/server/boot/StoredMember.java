@@ -28,6 +28,8 @@ import dev.quorate.server.config.StorageConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.MemberRows;
 import dev.quorate.server.datadir.Volume;
+import dev.quorate.server.digest.ComparisonRecord;
+import dev.quorate.server.digest.Quarantine;
 import dev.quorate.server.node.RaftBootstrap;
 import dev.quorate.server.node.SurvivorLog;
 import dev.quorate.server.runtime.OpenParts;
@@ -236,6 +238,11 @@ record StoredMember(
     private RaftBootstrap forceNewCluster(SurvivorLog log) {
         if (log.isRemoved(log.commitIndex())) {
             throw new BootException(SurvivorLog.REFUSED + SurvivorLog.REMOVED);
+        }
+        DataDir data = dataDir();
+        if (data != null
+                && ComparisonRecord.decode(data.differences().readForRecovery()).isOutvoted(log.memberId())) {
+            throw new BootException(SurvivorLog.REFUSED + Quarantine.noSurvivor(log.memberId()));
         }
         // etcd keeps the committed entries. A directory of the autopilot may have the last copy of a later one.
         boolean whole = DataDir.hasAutopilotRecord(config.storage().dataDir()) && !log.isRemoved(log.lastIndex());

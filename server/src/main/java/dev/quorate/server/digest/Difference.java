@@ -1,12 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.digest;
 
-import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -35,45 +31,20 @@ record Difference(long peer, long after, long last, long peerSum, Set<Long> agre
         return after == other.after && last == other.last && peerSum == other.peerSum;
     }
 
-    String entries() {
-        return last == after + 1 ? "entry " + last : "the entries " + (after + 1) + " to " + last;
+    static String describe(long after, long last, String member, String others) {
+        String entries = last == after + 1 ? "entry " + last : "the entries " + (after + 1) + " to " + last;
+        return "for " + entries + " of the log, " + member + " has written other data than " + others;
     }
 
-    static Bytes encode(Collection<Difference> all) {
-        ProtoWriter out = new ProtoWriter();
-        for (Difference one : all) {
-            int mark = out.begin(1);
-            out.varint(1, one.peer).varint(2, one.after).varint(3, one.last).varint(4, one.peerSum);
-            one.agreeing.forEach(id -> out.varint(5, id));
-            out.bool(6, one.mutual).end(mark);
-        }
-        return out.toBytes();
+    void write(ProtoWriter out) {
+        out.varint(1, peer).varint(2, after).varint(3, last).varint(4, peerSum);
+        agreeing.forEach(id -> out.varint(5, id));
+        out.bool(6, mutual);
     }
 
-    static List<Difference> decodeAll(Bytes message) {
-        List<Difference> all = new ArrayList<>();
-        for (ProtoReader in = new ProtoReader(message); in.next(); ) {
-            if (in.field() == 1) {
-                all.add(decode(in.message()));
-            } else {
-                in.skip();
-            }
-        }
-        return all;
-    }
-
-    private static Difference decode(ProtoReader in) {
-        long[] fields = new long[7];
+    static Difference read(ProtoReader in) {
         Set<Long> agreeing = new TreeSet<>();
-        while (in.next()) {
-            if (in.field() == 5) {
-                agreeing.add(in.varint());
-            } else if (in.field() < fields.length) {
-                fields[in.field()] = in.varint();
-            } else {
-                in.skip();
-            }
-        }
+        long[] fields = ComparisonRecord.numbers(in, agreeing);
         return new Difference(fields[1], fields[2], fields[3], fields[4], agreeing, fields[6] != 0);
     }
 }

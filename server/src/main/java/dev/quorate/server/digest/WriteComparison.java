@@ -6,13 +6,8 @@ import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.platform.Metrics;
-import dev.quorate.api.problem.Problem;
-import dev.quorate.api.problem.ProblemCode;
-import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
-import dev.quorate.server.runtime.RetriedWork;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,13 +19,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Compares the checksums of this member's writes with those of each peer, and keeps the first difference from each.
@@ -39,7 +33,9 @@ import org.slf4j.Logger;
  * <p>A difference ends when the peer is removed, or when the peer, which had saved it too, no longer has it: then its
  * data directory was replaced. The request of the call has the cluster (1), the callee (2), the caller (3) and an entry
  * (4). The response tells whether the callee has saved a difference from the caller (1), and has its marks around that
- * entry as pairs of index (2) and checksum (3).
+ * entry as pairs of index (2) and checksum (3), and its {@link ComparisonRecord} (4). A second call tells a peer of a
+ * new verdict at once: its request has the caller's record (8) instead of an entry, and its response is the callee's
+ * record.
  */
 @API(status = API.Status.INTERNAL)
 public final class WriteComparison {
@@ -49,7 +45,9 @@ public final class WriteComparison {
     /** Interval at which {@link #compare} must be called. */
     public static final long INTERVAL_SECONDS = 5;
 
-    private static final Logger LOG = Logs.of(WriteComparison.class);
+    private static final String VERDICTS_CALL = "verdicts-1";
+    private static final int RECORD_FIELD = 8;
+    private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(INTERVAL_SECONDS);
 
     private final WriteSums sums;
     private final Cluster cluster;
@@ -57,18 +55,18 @@ public final class WriteComparison {
     private final Metrics.Counter equal;
     private final Metrics.Counter different;
     private final Metrics.Counter unchecked;
-    private final RetriedWork saving = new RetriedWork(LOG, "save that members differ");
-    private final Map<Long, Difference> differences = new TreeMap<>(); // by peer
+    private final RecordKeeper keeper;
+    private final Quarantine quarantine;
     private final Map<Long, Long> compared = new HashMap<>(); // the last entry, by peer
     private final Set<Long> pending = new HashSet<>();
-    private Map<Long, Difference> saved = Map.of();
-    private @Nullable Storage storage;
-    private Executor disk = Runnable::run;
-    private boolean writing;
-    private boolean unreadable; // peers must not take that for a new data directory
 
     /** The cluster of this member, with the names of its current members by ID. */
-    public record Cluster(long id, long memberId, Supplier<Map<Long, String>> names, LongPredicate removed) {}
+    public record Cluster(
+            long id,
+            long memberId,
+            Supplier<Map<Long, String>> names,
+            LongPredicate removed,
+            LongSupplier appliedIndex) {}
 
     /** Keeps the differences across restarts. Its methods block, and may throw {@link UncheckedIOException}. */
     public interface Storage {
@@ -76,6 +74,9 @@ public final class WriteComparison {
         Bytes read();
 
         void write(Bytes content);
+
+        /** Returns the verdicts that an operator has lifted here, as {@link ComparisonRecord#lifting} encodes them. */
+        Bytes readLifts();
     }
 
     /** @param calls calls of a transport that has not started */
@@ -88,76 +89,106 @@ public final class WriteComparison {
         equal = metrics.counter(name, help, "result", "equal");
         different = metrics.counter(name, help, "result", "different");
         unchecked = metrics.counter(name, help, "result", "unchecked");
+        keeper = new RecordKeeper(cluster);
+        quarantine = new Quarantine(cluster, keeper, sums);
         calls.handle(CALL, this::answer);
+        calls.handle(VERDICTS_CALL, this::answer);
     }
 
-    /** Loads the known differences. Until then, peers get no answer. */
-    public void start(Storage file, Executor diskWork) {
-        List<Difference> known = List.of();
-        boolean failed = false;
-        try {
-            known = Difference.decodeAll(file.read());
-        } catch (UncheckedIOException e) {
-            failed = true;
-            LOG.atWarn()
-                    .addKeyValue("error", FailureText.of(e))
-                    .addKeyValue(
-                            "remedy",
-                            "follow \"quoratectl doctor\"; delete the file only once that finds no difference")
-                    .log("this member has differed from a peer, but its record of that is unreadable");
-        }
-        synchronized (this) {
-            unreadable = failed;
-            known.forEach(one -> differences.put(one.peer(), one));
-            saved = Map.copyOf(differences);
-            storage = file;
-            disk = diskWork;
-        }
+    /**
+     * Loads the known differences and verdicts, before Raft starts. Until then, peers get no answer.
+     *
+     * @param logSnapshotIndex index of the last snapshot in the Raft log
+     */
+    public void start(Storage file, Executor diskWork, long logSnapshotIndex) {
+        keeper.load(file, diskWork, logSnapshotIndex);
     }
 
-    private synchronized CompletionStage<Bytes> answer(Bytes request) {
+    public Quarantine quarantine() {
+        return quarantine;
+    }
+
+    private CompletionStage<Bytes> answer(Bytes request) {
         long[] fields = new long[5];
+        ComparisonRecord theirs = null;
         try {
             for (ProtoReader in = new ProtoReader(request); in.next(); ) {
-                fields[in.field() < fields.length ? in.field() : 0] = in.varint();
+                if (in.field() == RECORD_FIELD) {
+                    theirs = ComparisonRecord.decode(in.bytes());
+                } else {
+                    fields[in.field() < fields.length ? in.field() : 0] = in.varint();
+                }
             }
         } catch (MalformedProtoException e) {
             return refused("the request is malformed");
         }
-        if (storage == null || fields[1] != cluster.id() || fields[2] != cluster.memberId()) {
-            return refused(storage == null ? "it is starting" : "another member answers at its peer URL");
+        if (!keeper.isLoaded() || fields[1] != cluster.id() || fields[2] != cluster.memberId()) {
+            return refused(keeper.isLoaded() ? "another member answers at its peer URL" : "it is starting");
+        } else if (theirs != null) {
+            learn(fields[3], theirs);
+            return CompletableFuture.completedFuture(quarantine.record());
         }
-        ProtoWriter out = new ProtoWriter().bool(1, unreadable || saved.containsKey(fields[3]));
+        ProtoWriter out = new ProtoWriter().bool(1, keeper.hasSavedDifferenceFrom(fields[3]));
         sums.marksAround(fields[4])
                 .forEach((index, sum) -> out.varintAlways(2, index).varintAlways(3, sum));
-        return CompletableFuture.completedFuture(out.toBytes());
+        return CompletableFuture.completedFuture(
+                out.bytesAlways(4, quarantine.record()).toBytes());
     }
 
     private static CompletionStage<Bytes> refused(String reason) {
         return CompletableFuture.failedFuture(new PeerCallException(PeerCallException.Reason.REFUSED, reason));
     }
 
-    /** Asks each peer for the marks that were not compared yet. Does not block. */
+    /** Asks each peer for the marks that were not compared yet, and sends it new verdicts. Does not block. */
     public void compare() {
+        keeper.change(record -> {});
+        quarantine.endRound();
+        askPeers();
+        informPeers();
+        keeper.syncLater();
+    }
+
+    private void informPeers() {
+        for (long peer : cluster.names().get().keySet()) {
+            if (peer != cluster.memberId() && !keeper.isInformed(peer)) {
+                Bytes request = requestTo(peer)
+                        .bytesAlways(RECORD_FIELD, quarantine.record())
+                        .toBytes();
+                calls.call(peer, VERDICTS_CALL, request, CALL_NANOS) // after a failure, the next round retries
+                        .thenAccept(response -> learn(peer, ComparisonRecord.decode(response)));
+            }
+        }
+    }
+
+    private void learn(long peer, ComparisonRecord theirs) {
+        keeper.change(peer, theirs, record -> {});
+        keeper.syncLater();
+    }
+
+    private ProtoWriter requestTo(long peer) {
+        return new ProtoWriter().varint(1, cluster.id()).varint(2, peer).varint(3, cluster.memberId());
+    }
+
+    private void askPeers() {
         Set<Long> members = cluster.names().get().keySet();
         Map<Long, Long> asked = new TreeMap<>();
         synchronized (this) {
-            differences.keySet().removeIf(cluster.removed()::test);
             compared.keySet().retainAll(members);
             for (long peer : members) {
                 long from = compared.getOrDefault(peer, 0L);
-                boolean due = from != sums.last() || !differences.isEmpty();
+                boolean due =
+                        from != sums.last() || !keeper.current().differences.isEmpty();
                 if (peer != cluster.memberId() && due && pending.add(peer)) {
                     asked.put(peer, Math.min(from, firstUndecided(peer)));
                 }
             }
         }
         asked.forEach(this::ask);
-        save();
     }
 
     /** Returns the start of the first difference in which a peer has taken no side yet. */
     private long firstUndecided(long peer) {
+        Map<Long, Difference> differences = keeper.current().differences;
         return differences.values().stream()
                 .filter(one -> !differences.containsKey(peer) && !one.agreeing().contains(peer))
                 .mapToLong(Difference::after)
@@ -166,35 +197,29 @@ public final class WriteComparison {
     }
 
     private void ask(long peer, long from) {
-        boolean known;
-        synchronized (this) {
-            known = differences.containsKey(peer);
-        }
-        Bytes request = new ProtoWriter()
-                .varint(1, cluster.id())
-                .varint(2, peer)
-                .varint(3, cluster.memberId())
-                .varint(4, from)
-                .toBytes();
-        calls.call(peer, CALL, request, TimeUnit.SECONDS.toNanos(INTERVAL_SECONDS))
+        ComparisonRecord before = keeper.current();
+        calls.call(peer, CALL, requestTo(peer).varint(4, from).toBytes(), CALL_NANOS)
                 .thenApply(response -> judge(peer, response, sums.marksAround(from)))
                 .whenComplete((result, failure) -> {
                     (failure == null ? result : unchecked).add(1);
-                    boolean first;
                     synchronized (this) {
                         pending.remove(peer);
-                        first = !known && differences.containsKey(peer);
                     }
-                    if (first) {
-                        compare(); // the others take sides now, since a restart would lose their marks
+                    ComparisonRecord now = keeper.current();
+                    if (!before.differences.containsKey(peer) && now.differences.containsKey(peer)) {
+                        askPeers(); // they take sides now, since a restart would lose their marks
                     }
-                    save();
+                    if (!before.rulings.equals(now.rulings)) {
+                        informPeers();
+                    }
+                    keeper.syncLater();
                 });
     }
 
     /** Returns the counter of the result. */
     private synchronized Metrics.Counter judge(long peer, Bytes response, NavigableMap<Long, Long> own) {
         boolean mutual = false;
+        ComparisonRecord theirs = null;
         long index = -1;
         NavigableMap<Long, Long> offsets = new TreeMap<>(); // of the peer's sum; constant while both write the same
         for (ProtoReader in = new ProtoReader(response); in.next(); ) {
@@ -205,15 +230,27 @@ public final class WriteComparison {
                     long sum = in.varint();
                     offsets.compute(index, (at, none) -> own.containsKey(at) ? (Long) (sum - own.get(at)) : null);
                 }
+                case 4 -> theirs = ComparisonRecord.decode(in.bytes());
                 default -> in.skip();
             }
         }
+        compared.put(peer, offsets.isEmpty() ? 0 : offsets.lastKey());
+        Difference found = firstDifference(peer, offsets, own);
+        boolean savedThere = mutual;
+        keeper.change(peer, theirs, record -> note(record.differences, peer, found, savedThere, offsets));
+        return found != null ? different : offsets.size() > 1 ? equal : unchecked;
+    }
+
+    private static void note(
+            Map<Long, Difference> differences,
+            long peer,
+            @Nullable Difference found,
+            boolean mutual,
+            NavigableMap<Long, Long> offsets) {
         Difference known = differences.get(peer);
         if (known != null && known.mutual() && !mutual) {
             differences.remove(peer);
         }
-        compared.put(peer, offsets.isEmpty() ? 0 : offsets.lastKey());
-        Difference found = firstDifference(peer, offsets, own);
         if (found != null) {
             differences.putIfAbsent(peer, found);
         }
@@ -221,7 +258,6 @@ public final class WriteComparison {
             differences.computeIfPresent(peer, (same, one) -> one.asMutual());
         }
         differences.replaceAll((other, one) -> other != peer && agrees(offsets, one) ? one.withAgreeing(peer) : one);
-        return found != null ? different : offsets.size() > 1 ? equal : unchecked;
     }
 
     private static @Nullable Difference firstDifference(
@@ -244,73 +280,11 @@ public final class WriteComparison {
         return before != null && after != null && before.getValue().equals(after.getValue());
     }
 
-    /** Writes the differences if they have changed. After a failure, the next comparison retries. */
-    private void save() {
-        Map<Long, Difference> next;
-        Storage file;
-        Executor executor;
-        synchronized (this) {
-            if (storage == null || writing || differences.equals(saved)) {
-                return;
-            }
-            writing = true;
-            next = new TreeMap<>(differences);
-            file = storage;
-            executor = disk;
-        }
-        try {
-            var unused = CompletableFuture.runAsync(() -> file.write(Difference.encode(next.values())), executor)
-                    .whenComplete((done, failure) -> written(next, failure));
-        } catch (RejectedExecutionException busy) {
-            written(next, busy);
-        }
-    }
-
-    private void written(Map<Long, Difference> content, @Nullable Throwable failure) {
-        synchronized (this) {
-            writing = false;
-            saved = failure == null ? content : saved;
-        }
-        saving.report(failure);
-        if (failure == null) {
-            save(); // what has changed meanwhile
-        }
-    }
-
-    /** Returns the members that a majority outvotes. */
-    public synchronized List<Verdict> verdicts() {
-        return problems().stream()
-                .filter(ProblemCode.HASHES_MINORITY::is)
-                .map(one -> Long.parseUnsignedLong(one.subject(), 16))
-                .map(id -> {
-                    Difference range = differences.getOrDefault(id, differences.values().iterator().next());
-                    return new Verdict(id, range.after(), range.last(), Long.MAX_VALUE);
-                })
+    /** Returns the verdicts that stand, and the latest ones that have ended without being lifted. */
+    public List<Verdict> verdicts() {
+        return keeper.current().rulings.values().stream()
+                .filter(one -> !one.lifted())
+                .map(Ruling::verdict)
                 .toList();
-    }
-
-    /** Returns a problem for each member that a majority outvotes, and for each other peer that differs. */
-    public synchronized List<Problem> problems() {
-        if (differences.isEmpty()) {
-            return List.of();
-        }
-        Map<Long, String> names = cluster.names().get();
-        List<Difference> current = differences.values().stream()
-                .filter(one -> names.containsKey(one.peer()))
-                .toList();
-        Map<Long, Problem> found = new TreeMap<>();
-        for (Difference one : current) {
-            long with = 1 + one.agreeing().stream().filter(names::containsKey).count();
-            long against = current.stream().filter(one::isLike).count();
-            long id = 2 * against > names.size() ? cluster.memberId() : one.peer();
-            boolean outvoted = 2 * Math.max(with, against) > names.size();
-            String cause = "for " + one.entries() + " of the log, " + names.get(id) + " has written other data than "
-                    + (outvoted ? "the majority" : names.get(cluster.memberId()));
-            found.putIfAbsent(
-                    id,
-                    (outvoted ? ProblemCode.HASHES_MINORITY : ProblemCode.HASHES_DIFFER)
-                            .of(Long.toHexString(id), cause));
-        }
-        return List.copyOf(found.values());
     }
 }

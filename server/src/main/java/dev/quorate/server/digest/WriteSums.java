@@ -48,11 +48,16 @@ public final class WriteSums {
         batch.forEachSince(earlierSize, earlierBytes, rows);
         synchronized (this) {
             if (last != index - 1) {
-                first = index - 1;
-                mark(first, 0);
+                restartAt(index - 1);
             }
             mark(index, recent[(int) (last % recent.length)] + rows.sum);
         }
+    }
+
+    /** Drops all marks, and counts from an entry on. */
+    synchronized void restartAt(long index) {
+        first = index;
+        mark(index, 0);
     }
 
     private void mark(long index, long sum) {

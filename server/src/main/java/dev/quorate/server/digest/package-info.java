@@ -3,7 +3,9 @@
  * Notices members that write different rows for the same entries, without reading stored data.
  *
  * <p>The apply thread feeds {@link dev.quorate.server.digest.WriteSums}, and
- * {@link dev.quorate.server.digest.WriteComparison} compares them with those of the peers. ADR 0045 has the rules.
+ * {@link dev.quorate.server.digest.WriteComparison} compares them with those of the peers.
+ * {@link dev.quorate.server.digest.Quarantine} keeps the data of an outvoted member from spreading. ADR 0045 has the
+ * rules.
  */
 @NullMarked
 package dev.quorate.server.digest;

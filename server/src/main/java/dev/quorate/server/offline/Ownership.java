@@ -58,6 +58,15 @@ final class Ownership implements AutoCloseable {
         }
     }
 
+    /** Notes the owners before a command adds a file to a folder. */
+    static Ownership ofFolder(Path folder) {
+        try {
+            return new Ownership(folder, folder, null);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the owner of " + folder, e);
+        }
+    }
+
     /**
      * Checks that this process is the owner, or may give files to the owner.
      *

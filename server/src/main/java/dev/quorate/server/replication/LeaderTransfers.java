@@ -3,18 +3,23 @@ package dev.quorate.server.replication;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.Consensus;
+import dev.quorate.raft.spi.MemberProgress;
+import dev.quorate.server.digest.Quarantine;
 import dev.quorate.server.runtime.AsyncDelays;
 import dev.quorate.server.runtime.MemberSettings;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
 
@@ -26,19 +31,25 @@ import org.slf4j.Logger;
 public final class LeaderTransfers {
     private static final Logger LOG = Logs.of(LeaderTransfers.class);
 
+    /** Election timeouts between two attempts of an outvoted leader. A failed one holds up writes for one timeout. */
+    private static final int RETRY_TIMEOUTS = 10;
+
     private final Consensus consensus;
     private final Membership membership;
     private final Connections connections;
+    private final Quarantine quarantine;
     private final AsyncDelays delays;
     private final Clock clock;
     private final long memberId;
     private final long timeoutNanos;
+    private final AtomicBoolean yielding = new AtomicBoolean();
 
     public LeaderTransfers(
             Membership membership, Replication replication, AsyncDelays delays, Clock clock, MemberSettings settings) {
         this.membership = membership;
         this.consensus = replication.consensus();
         this.connections = replication.connections();
+        this.quarantine = replication.quarantine();
         this.delays = delays;
         this.clock = clock;
         this.memberId = settings.memberId();
@@ -50,6 +61,37 @@ public final class LeaderTransfers {
      * aborts the transfer too.
      */
     public CompletableFuture<Void> move(long target) {
+        return consensus.status().isLeader() && quarantine.isOutvoted(target)
+                ? CompletableFuture.failedFuture(
+                        new EtcdException(
+                                StatusCode.FAILED_PRECONDITION,
+                                "a majority has outvoted the data of that member, so it must not lead; run \"quoratectl doctor\""))
+                : transfer(target);
+    }
+
+    /** If this member leads and is outvoted, transfers leadership to a good voter that has caught up. */
+    public void yieldIfOutvoted() {
+        if (!quarantine.isOutvoted(memberId) || !consensus.status().isLeader() || yielding.getAndSet(true)) {
+            return;
+        }
+        long committed = consensus.status().commitIndex();
+        consensus
+                .progress()
+                .thenCompose(members -> members.stream()
+                        .filter(one -> !one.learner() && one.active() && one.matchIndex() >= committed)
+                        .map(MemberProgress::memberId)
+                        .filter(id -> !quarantine.isOutvoted(id) && connections.isConnected(id))
+                        .max(Comparator.comparing(quarantine::isOutvotedBy))
+                        .map(this::transfer)
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)))
+                .exceptionallyCompose(failure -> {
+                    logFailure(failure);
+                    return delays.afterMillis(RETRY_TIMEOUTS * TimeUnit.NANOSECONDS.toMillis(timeoutNanos));
+                })
+                .whenComplete((done, failure) -> yielding.set(false));
+    }
+
+    private CompletableFuture<Void> transfer(long target) {
         if (!consensus.status().isLeader()) {
             return CompletableFuture.failedFuture(EtcdError.NOT_LEADER.exception());
         }
@@ -96,17 +138,23 @@ public final class LeaderTransfers {
         } else if (voters.size() < 2) {
             return skip("skipped leadership transfer for single voting member cluster");
         }
-        OptionalLong target = connections.longestConnected(voters);
+        OptionalLong good = connections.longestConnected(
+                voters.stream().filter(one -> !quarantine.isOutvoted(one.id())).toList());
+        OptionalLong target = good.isPresent() ? good : connections.longestConnected(voters);
         CompletableFuture<Void> moved = target.isPresent()
-                ? move(target.getAsLong())
+                ? transfer(target.getAsLong())
                 : CompletableFuture.failedFuture(EtcdError.UNHEALTHY.exception());
         return moved.exceptionally(failure -> {
-            LOG.atWarn()
-                    .addKeyValue("local-member-id", Long.toHexString(memberId))
-                    .addKeyValue("error", FailureText.of(EtcdException.causeOf(failure)))
-                    .log("leadership transfer failed");
+            logFailure(failure);
             return null;
         });
+    }
+
+    private void logFailure(Throwable failure) {
+        LOG.atWarn()
+                .addKeyValue("local-member-id", Long.toHexString(memberId))
+                .addKeyValue("error", FailureText.of(EtcdException.causeOf(failure)))
+                .log("leadership transfer failed");
     }
 
     private CompletableFuture<Void> skip(String message) {

@@ -3,6 +3,7 @@ package dev.quorate.server.replication;
 
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.PeerCalls;
+import dev.quorate.server.digest.Quarantine;
 import org.apiguardian.api.API;
 
 /**
@@ -13,6 +14,7 @@ import org.apiguardian.api.API;
  * @param catchUp waits until committed entries are applied
  * @param leaders tracks the leader
  * @param connections reports which members are connected
+ * @param quarantine knows the outvoted members
  */
 @API(status = API.Status.INTERNAL)
 public record Replication(
@@ -22,4 +24,5 @@ public record Replication(
         ApplyCatchUp catchUp,
         LeaderTracker leaders,
         PeerCalls calls,
-        Connections connections) {}
+        Connections connections,
+        Quarantine quarantine) {}

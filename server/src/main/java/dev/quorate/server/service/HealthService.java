@@ -15,6 +15,7 @@ import dev.quorate.auth.AuthStore;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.server.apply.MemberState;
+import dev.quorate.server.digest.Quarantine;
 import dev.quorate.server.replication.LeaderTracker;
 import dev.quorate.server.replication.Replication;
 import java.time.Duration;
@@ -33,6 +34,7 @@ final class HealthService implements Health {
     private final Membership membership;
     private final Consensus consensus;
     private final LeaderTracker leaders;
+    private final Quarantine quarantine;
     private final long memberId;
     private final Defragmentations defragmentations;
     private final Supplier<List<String>> stalledWorkers;
@@ -55,6 +57,7 @@ final class HealthService implements Health {
         this.membership = state.membership();
         this.consensus = replication.consensus();
         this.leaders = replication.leaders();
+        this.quarantine = replication.quarantine();
         this.memberId = memberId;
         this.defragmentations = defragmentations;
         this.stalledWorkers = stalledWorkers;
@@ -70,12 +73,20 @@ final class HealthService implements Health {
         return switch (name) {
             case "serializable_read" -> readCheck(name, true);
             case "linearizable_read" -> readCheck(name, false);
-            case "data_corruption" ->
-                result(name, alarms.isActive(AlarmType.CORRUPT) ? "alarm activated: CORRUPT" : "");
+            case "data_corruption" -> result(name, corruption());
             case "non_learner" -> result(name, membership.isLearner(memberId) ? "not supported for learner" : "");
             case AUTHENTICATION -> result(name, auth.state().enabled() ? "" : "authentication is not enabled");
             default -> throw new IllegalArgumentException("unknown health check " + name);
         };
+    }
+
+    private String corruption() {
+        if (alarms.isActive(AlarmType.CORRUPT)) {
+            return "alarm activated: CORRUPT";
+        }
+        return quarantine.isOutvotedAlone()
+                ? "a majority has outvoted the data of this member; run quoratectl doctor"
+                : "";
     }
 
     private static CompletableFuture<Check> result(String name, String failure) {

@@ -99,7 +99,7 @@ public final class MaintenanceService implements Maintenance {
         this.defragmentations = defragmentations;
         this.downgrades = new Downgrades(
                 state.membership(), replication, () -> headers.at(state.store().revision()));
-        this.snapshots = new SnapshotSender(state, replication.reads(), environment);
+        this.snapshots = new SnapshotSender(state, replication, environment);
         hashes = new Stopwatch(
                 clock,
                 metrics,

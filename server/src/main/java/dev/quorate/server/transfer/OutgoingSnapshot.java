@@ -12,6 +12,7 @@ import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.raft.spi.PeerTransport;
 import dev.quorate.schema.Buckets;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +48,7 @@ public final class OutgoingSnapshot implements PeerTransport.SnapshotState {
     private final Consumer<Throwable> onFailure;
     private @Nullable SnapshotImage image;
     private volatile TransferProgress.@Nullable Step step; // null until the receiver is known
+    private volatile Supplier<Optional<String>> refusal = Optional::empty;
     private boolean closed;
 
     /**
@@ -73,6 +76,12 @@ public final class OutgoingSnapshot implements PeerTransport.SnapshotState {
         this.format = format;
         this.onClose = onClose;
         this.onFailure = onFailure;
+    }
+
+    /** Lets the transfer fail as soon as the supplier returns a reason. */
+    public OutgoingSnapshot abortedBy(Supplier<Optional<String>> reason) {
+        refusal = reason;
+        return this;
     }
 
     /** Lets this member tell a leader which form of a snapshot it understands, beside etcd's. */
@@ -116,7 +125,17 @@ public final class OutgoingSnapshot implements PeerTransport.SnapshotState {
         }
     }
 
-    private InputStream counted(InputStream content, long bytes) {
+    private InputStream counted(InputStream source, long bytes) {
+        InputStream content = new FilterInputStream(source) {
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                Optional<String> reason = refusal.get();
+                if (reason.isPresent()) {
+                    throw new IOException(reason.get());
+                }
+                return in.read(target, offset, length);
+            }
+        };
         TransferProgress.Step sending = step;
         if (sending == null) {
             return content;

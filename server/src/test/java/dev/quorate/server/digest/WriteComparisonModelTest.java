@@ -2,6 +2,7 @@
 package dev.quorate.server.digest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.quorate.api.bytes.Bytes;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,8 +70,11 @@ class WriteComparisonModelTest {
             Supplier<Map<Long, String>> names =
                     () -> nodes.keySet().stream().collect(Collectors.toMap(one -> one, one -> "m" + one));
             comparison = new WriteComparison(
-                    sums, new WriteComparison.Cluster(7, id, names, removed::contains), this, Metrics.NONE);
-            comparison.start(this, Runnable::run);
+                    sums,
+                    new WriteComparison.Cluster(7, id, names, removed::contains, () -> applied),
+                    this,
+                    Metrics.NONE);
+            comparison.start(this, Runnable::run, 0);
             return comparison;
         }
 
@@ -94,8 +99,18 @@ class WriteComparisonModelTest {
             }
         }
 
+        void install(long sender, long index) {
+            try {
+                comparison.quarantine().received(sender, index);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            comparison.quarantine().installed(index);
+            applied = index;
+        }
+
         List<String> problems() {
-            return comparison.problems().stream()
+            return comparison.quarantine().problems().stream()
                     .map(one -> one.code() + " " + one.subject())
                     .toList();
         }
@@ -129,6 +144,11 @@ class WriteComparisonModelTest {
                 throw new UncheckedIOException(new IOException("its checksum is wrong"));
             }
             return file;
+        }
+
+        @Override
+        public Bytes readLifts() {
+            return Bytes.EMPTY;
         }
 
         @Override
@@ -224,16 +244,40 @@ class WriteComparisonModelTest {
             }
 
             nodes.remove(victim);
-            long next = round % 2 == 0 ? victim : 9; // a restore keeps the ID
+            long next = round % 2 == 0 ? victim : 9; // a snapshot keeps the ID
             if (next != victim) {
                 removed.add(victim);
             }
             victim = 0;
-            nodes.put(next, new Node(next, false, last));
+            Node successor = new Node(next, false, 0);
+            successor.install(nodes.keySet().iterator().next(), last);
+            nodes.put(next, successor);
             settle();
-            assertThat(nodes.values())
-                    .as("round %d", round)
-                    .allMatch(node -> node.problems().isEmpty() && node.file.isEmpty());
+            for (Node node : nodes.values()) {
+                assertThat(node.problems()).as("round %d", round).isEmpty();
+                assertThat(node.comparison.verdicts())
+                        .extracting(Verdict::member, Verdict::stands)
+                        .containsExactly(tuple(odd.id, false));
+            }
+        }
+    }
+
+    @Test
+    void noSnapshotOfAnOutvotedMemberIsAcceptedAndAnEarlierCopySharesItsVerdict() {
+        found(0, false);
+        List<Node> all = LongStream.rangeClosed(1, 5)
+                .mapToObj(id -> new Node(id, false, 0))
+                .toList();
+        all.forEach(node -> nodes.put(node.id, node));
+        victim = 1;
+        wrongIndex = 3;
+        all.get(1).install(1, 4);
+        settle();
+        all.forEach(Node::start);
+        for (Node node : all) {
+            assertThat(node.problems()).containsExactly("hashes.minority 1", "hashes.minority 2");
+            assertThat(node.comparison.quarantine().isOutvotedAlone()).isFalse();
+            assertThatThrownBy(() -> node.install(2, 9)).hasMessageContaining("outvoted");
         }
     }
 
@@ -246,7 +290,7 @@ class WriteComparisonModelTest {
         wrongIndex = 3;
         nodes.values().forEach(node -> node.applyUpTo(4));
         settle();
-        assertThat(Objects.requireNonNull(nodes.get(1L)).comparison.problems())
+        assertThat(Objects.requireNonNull(nodes.get(1L)).comparison.quarantine().problems())
                 .extracting(Problem::code, Problem::cause)
                 .containsExactly(tuple("hashes.differ", "for entry 3 of the log, m2 has written other data than m1"));
     }
@@ -254,7 +298,9 @@ class WriteComparisonModelTest {
     @Test
     void opensTheFirstFormatOfTheFile(@TempDir Path member) throws IOException {
         Files.write(member.resolve("differences"), HexFormat.of().parseHex("0a0c080210041805200628033001a4f26143"));
-        assertThat(Difference.decodeAll(new DifferencesFile(member).read()))
+        assertThat(ComparisonRecord.decode(new DifferencesFile(member).read())
+                        .differences
+                        .values())
                 .containsExactly(new Difference(2, 4, 5, 6, Set.of(3L), true));
     }
 }

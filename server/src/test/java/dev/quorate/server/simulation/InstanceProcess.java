@@ -453,6 +453,11 @@ final class InstanceProcess extends SimulatedProcess {
         }
 
         @Override
+        public Bytes readVerdicts(@Nullable String place) {
+            return Bytes.EMPTY;
+        }
+
+        @Override
         public void checkMovable() {}
 
         @Override

@@ -114,13 +114,14 @@ final class ServerProcess extends SimulatedProcess {
         ServerMachine applied = new ServerMachine(this, restored.stateMachine());
         machine = applied;
         StoredLog content = new StoredLog(disk.state(), disk.mark(), disk.entries());
+        restored.loadDifferences(world.wrongWrite().fileOf(this), disk.mark().index());
         SimulatedLog log = new SimulatedLog(this, disk, world, world.rules());
         try {
             RaftNode started = assembly.startRaft(
                     content, log, settings.limits(), applied, CompletableFuture.completedFuture(null));
             node = started;
             assembly.join(started);
-            restored.compareWrites(world.wrongWrite().fileOf(memberId()));
+            restored.compareWrites();
             restored.publish().thenRun(() -> published = true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

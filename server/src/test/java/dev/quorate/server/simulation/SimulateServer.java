@@ -33,6 +33,11 @@ public final class SimulateServer {
                 return stores.run(events);
             }
         }
+        if (profile.equals("outvoted")) {
+            try (OutvotedMembers members = new OutvotedMembers(seed)) {
+                return members.run(events);
+            }
+        }
         if (profile.equals("autopilot")) {
             try (AutopilotSimulation simulation = new AutopilotSimulation(seed)) {
                 simulation.run(events);

@@ -3,6 +3,7 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.spi.Entry;
+import dev.quorate.server.digest.ComparisonRecord;
 import dev.quorate.server.digest.WriteComparison;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -16,12 +17,13 @@ import java.util.Set;
  * peers, which no other rule looks at. No other run may report a difference.
  */
 final class WrongWrite {
-    private static final String RIGHT = "the-right-role";
-    private static final String WRONG = "the-wrong-role";
+    static final String RIGHT = "the-right-role";
+    static final String WRONG = "the-wrong-role";
 
     private final ServerRules rules;
     private final Set<ServerProcess> witnesses = new HashSet<>(); // have applied the entry, and no snapshot since
     private final Map<Long, Bytes> files = new HashMap<>();
+    private final Map<Long, Bytes> lifts = new HashMap<>();
     private long victim;
     private long index;
     private boolean happened;
@@ -60,7 +62,18 @@ final class WrongWrite {
         witnesses.remove(process);
     }
 
-    WriteComparison.Storage fileOf(long member) {
+    /** Returns what a member has saved. */
+    ComparisonRecord recordOf(long member) {
+        return ComparisonRecord.decode(files.getOrDefault(member, Bytes.EMPTY));
+    }
+
+    /** Does what {@code quoratectl lift-verdict} does in the directory of a member. */
+    void lift(long member, long outvoted) {
+        lifts.merge(member, recordOf(member).lifting(outvoted), Bytes::concat);
+    }
+
+    WriteComparison.Storage fileOf(ServerProcess process) {
+        long member = process.memberId();
         return new WriteComparison.Storage() {
             @Override
             public Bytes read() {
@@ -68,8 +81,17 @@ final class WrongWrite {
             }
 
             @Override
+            public Bytes readLifts() {
+                return lifts.getOrDefault(member, Bytes.EMPTY);
+            }
+
+            @Override
             public void write(Bytes content) {
-                rules.require(happened, "members that write the same report no difference", Long.toHexString(member));
+                process.requireAlive();
+                rules.require(
+                        happened || process.member().quarantine().problems().isEmpty(),
+                        "members that write the same report no difference",
+                        Long.toHexString(member));
                 files.put(member, content);
             }
         };

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.autopilot.decision;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
@@ -8,6 +9,7 @@ import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.digest.ComparisonRecord;
 import dev.quorate.server.node.SurvivorLog;
 import dev.quorate.server.timeline.Position;
 import java.util.HashSet;
@@ -24,17 +26,24 @@ import org.jspecify.annotations.Nullable;
  * Decides whether {@code quoratectl recover} or {@code force-new-cluster} acts on this instance, the survivor.
  *
  * <p>A recovery gives up the writes that the survivor lacks. So it is refused if a quorum is reachable or may be
- * working, and if a reachable instance has a newer log. It deletes no data of other instances, and keeps the whole log
- * of the survivor.
+ * working, and if a reachable instance has a newer log. Outvoted data neither survives, nor counts as a newer log. It
+ * deletes no data of other instances, and keeps the whole log of the survivor.
  *
  * @param end the last entry in the survivor's log, or in the copy that stands in for that log
  * @param exports whether the survivor cannot vote, so that a recovery writes a snapshot instead
  * @param others the latest report of each other instance that has answered or called, by name
  * @param survey the answers of the last round
+ * @param verdicts the encoded {@link ComparisonRecord} that lies with the survivor's data
  */
 @API(status = API.Status.INTERNAL)
 public record RecoveryDecision(
-        Trigger trigger, Instance own, Position end, boolean exports, SortedMap<String, Report> others, Survey survey) {
+        Trigger trigger,
+        Instance own,
+        Position end,
+        boolean exports,
+        SortedMap<String, Report> others,
+        Survey survey,
+        Bytes verdicts) {
     /** What has asked for the recovery. */
     public enum Trigger {
         /** The setting {@code force-new-cluster}. */
@@ -72,6 +81,7 @@ public record RecoveryDecision(
         FLAG_ON_LEARNER,
         FLAG_ON_REMOVED_MEMBER,
         FLAG_ON_PARTIAL_LOG,
+        OUTVOTED,
         OWN_LEADER,
         MAJORITY_REACHABLE,
         /** A seed runs with other settings. It does not answer, but may be part of a quorum. */
@@ -177,6 +187,8 @@ public record RecoveryDecision(
                 ofOthers().or(() -> log == null ? Optional.empty() : ofMajority(log, seedCount, hasMoved));
         if (refusal.isPresent()) {
             return new Result(Action.REFUSE, refusal.get());
+        } else if (outvotedId() != 0) {
+            return new Result(trigger == Trigger.FLAG ? Action.STOP : Action.REFUSE, new Refusal(Reason.OUTVOTED, ""));
         } else if (!survey.refusals().isEmpty()) {
             return new Result(
                     trigger == Trigger.FLAG ? Action.STOP : Action.REFUSE, new Refusal(Reason.OTHER_SETTINGS, ""));
@@ -205,10 +217,33 @@ public record RecoveryDecision(
             refusal = because(Reason.NO_DATA);
         } else {
             refusal = ofOthers()
+                    .or(() -> outvotedId() == 0 ? Optional.empty() : because(Reason.OUTVOTED))
                     .or(() -> survey.refusals().isEmpty() ? Optional.empty() : because(Reason.OTHER_SETTINGS));
         }
         return refusal.map(found -> new Result(Action.REFUSE, found))
                 .orElse(new Result(trigger == Trigger.CHECK ? Action.DESCRIBE : Action.RESTART, null));
+    }
+
+    /** Returns the member ID under which the survivor's data is outvoted; 0 if it is not. */
+    public long outvotedId() {
+        return outvotedId(own, verdicts);
+    }
+
+    /** Returns whether the data of another instance is outvoted. */
+    public boolean isOutvoted(Report other) {
+        return outvotedId(other.instance(), other.status().verdicts()) != 0;
+    }
+
+    private long outvotedId(Instance instance, Bytes record) {
+        ComparisonRecord known = ComparisonRecord.decode(record);
+        if (known.owner() != instance.id() && known.isOutvoted(known.owner())) {
+            return known.owner(); // for the peers, the removal of that member has ended the verdict
+        }
+        known.learn(ComparisonRecord.decode(verdicts));
+        others.values()
+                .forEach(other ->
+                        known.learn(ComparisonRecord.decode(other.status().verdicts())));
+        return known.isOutvoted(instance.id()) ? instance.id() : 0;
     }
 
     /** Returns why the cluster needs no recovery, or another instance is the better survivor. */
@@ -233,7 +268,7 @@ public record RecoveryDecision(
             return Optional.of(Reason.OTHER_RUNS_OLDER_RELEASE);
         } else if (other.clusterId() != own.clusterId()) {
             return other.lineage().forkFrom(own.lineage()).map(fork -> Reason.OTHER_HAS_LATER_RECOVERY);
-        } else if (theirs == null || theirs.compareTo(end) < 0) {
+        } else if (theirs == null || isOutvoted(report) || theirs.compareTo(end) < 0) {
             return Optional.empty();
         } else if (theirs.compareTo(end) > 0) {
             return Optional.of(Reason.OTHER_HAS_NEWER_LOG);

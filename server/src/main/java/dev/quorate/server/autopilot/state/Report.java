@@ -39,6 +39,7 @@ public record Report(Instance instance, Status status, String seeds, String toke
      * @param leaderId the id of its leader; 0 if it is not known
      * @param copyEnd the last entry in old data that the sender keeps, if that data is intact and goes further than the
      *     log of its member; otherwise null
+     * @param verdicts the encoded {@code ComparisonRecord} that lies with its latest data
      */
     public record Status(
             boolean hasLeader,
@@ -46,9 +47,10 @@ public record Report(Instance instance, Status status, String seeds, String toke
             boolean forcing,
             boolean recovers,
             long leaderId,
-            @Nullable Position copyEnd) {
+            @Nullable Position copyEnd,
+            Bytes verdicts) {
         public Status(boolean hasLeader, boolean applying, boolean forcing) {
-            this(hasLeader, applying, forcing, true, 0, null);
+            this(hasLeader, applying, forcing, true, 0, null, Bytes.EMPTY);
         }
     }
 
@@ -72,7 +74,8 @@ public record Report(Instance instance, Status status, String seeds, String toke
         if (others.stream().noneMatch(other -> other.instance.id() == status.leaderId && !other.status.hasLeader)) {
             return this;
         }
-        Status checked = new Status(false, status.applying, status.forcing, status.recovers, 0, status.copyEnd);
+        Status checked =
+                new Status(false, status.applying, status.forcing, status.recovers, 0, status.copyEnd, status.verdicts);
         return new Report(instance, checked, seeds, token, removed, obstacle);
     }
 
@@ -117,6 +120,7 @@ public record Report(Instance instance, Status status, String seeds, String toke
                 .bool(7, status.applying)
                 .bool(8, status.forcing)
                 .bool(9, status.recovers)
+                .bytes(14, status.verdicts)
                 .varint(11, status.leaderId)
                 .varint(12, obstacle.kind().ordinal());
         obstacle.snapshots().forEach(file -> out.bytesAlways(10, file.encode()));
@@ -138,6 +142,7 @@ public record Report(Instance instance, Status status, String seeds, String toke
         boolean forcing = false;
         boolean recovers = false;
         long leaderId = 0;
+        Bytes verdicts = Bytes.EMPTY;
         long kind = 0;
         @Nullable Position copyEnd = null;
         List<KnownSnapshot> snapshots = new ArrayList<>();
@@ -156,10 +161,11 @@ public record Report(Instance instance, Status status, String seeds, String toke
                 case 11 -> leaderId = in.varint();
                 case 12 -> kind = in.varint();
                 case 13 -> copyEnd = Fork.decode(in.bytes()).end();
+                case 14 -> verdicts = in.bytes();
                 default -> in.skip();
             }
         }
-        Status status = new Status(hasLeader, applying, forcing, recovers, leaderId, copyEnd);
+        Status status = new Status(hasLeader, applying, forcing, recovers, leaderId, copyEnd, verdicts);
         return new Report(
                 Instance.decode(instance), status, seeds, token, removed, Obstacle.decode(kind, obstacle, snapshots));
     }

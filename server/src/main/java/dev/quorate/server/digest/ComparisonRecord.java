@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.digest;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.ProtoReader;
+import dev.quorate.api.bytes.ProtoWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.apiguardian.api.API;
+
+/**
+ * Everything that one member knows from the comparison of writes. It is saved, and sent to peers. Not thread-safe.
+ *
+ * <p>The fields are the differences (1), the rulings (2), the owner (3), the installed snapshot (4) and the received
+ * ones (5). Release 0.0.7 knows only the first.
+ */
+@API(status = API.Status.INTERNAL)
+public final class ComparisonRecord {
+    private static final int ID_LIST_FIELD = 5;
+
+    final Map<Long, Difference> differences = new TreeMap<>(); // by peer
+    final Map<Long, Ruling> rulings = new TreeMap<>(); // by member
+    final Map<Long, Long> received = new TreeMap<>(); // the senders of snapshots that Raft may still install, by index
+    long owner; // 0 in an empty record, and in one of release 0.0.7
+    long snapshotIndex; // of the last installed snapshot; 0 for none
+    long snapshotSender;
+
+    /** Returns whether a verdict on a member stands. */
+    public boolean isOutvoted(long member) {
+        Ruling ruling = rulings.get(member);
+        return ruling != null && ruling.stands();
+    }
+
+    /** Returns the member whose data this record lies with; 0 if that is not known. */
+    public long owner() {
+        return owner;
+    }
+
+    /** Returns the members on which a verdict stands. */
+    public List<Long> outvoted() {
+        return rulings.keySet().stream().filter(this::isOutvoted).toList();
+    }
+
+    /** Takes over the verdicts of another record. */
+    public void learn(ComparisonRecord other) {
+        other.rulings.values().forEach(this::learn);
+    }
+
+    void learn(Ruling ruling) {
+        rulings.merge(ruling.member(), ruling, Ruling::merge);
+    }
+
+    /** Returns a record that has only the lifted verdicts, including that on this member. */
+    public Bytes lifting(long member) {
+        ComparisonRecord lifts = new ComparisonRecord();
+        rulings.values().stream()
+                .filter(one -> one.lifted() || one.member() == member)
+                .forEach(one -> lifts.learn(one.asLifted()));
+        return lifts.encode();
+    }
+
+    /** Records that a snapshot replaces the data, if it is among the received ones. */
+    void install(long index) {
+        Long sender = received.remove(index);
+        if (sender != null) {
+            snapshotIndex = index;
+            snapshotSender = sender;
+        }
+    }
+
+    Bytes encode() {
+        ProtoWriter out = new ProtoWriter();
+        differences.values().forEach(one -> nest(out, 1, one::write));
+        rulings.values().forEach(one -> nest(out, 2, one::write));
+        if (snapshotIndex > 0) {
+            nest(out, 4, inner -> inner.varint(1, snapshotIndex).varint(2, snapshotSender));
+        }
+        received.forEach(
+                (index, sender) -> nest(out, 5, inner -> inner.varint(1, index).varint(2, sender)));
+        boolean empty = differences.isEmpty() && rulings.isEmpty() && snapshotIndex == 0 && received.isEmpty();
+        return empty ? Bytes.EMPTY : out.varint(3, owner).toBytes();
+    }
+
+    private static void nest(ProtoWriter out, int field, Consumer<ProtoWriter> content) {
+        int mark = out.begin(field);
+        content.accept(out);
+        out.end(mark);
+    }
+
+    /** Decodes a record, which the result of {@link #lifting} may follow. */
+    public static ComparisonRecord decode(Bytes message) {
+        ComparisonRecord record = new ComparisonRecord();
+        for (ProtoReader in = new ProtoReader(message); in.next(); ) {
+            switch (in.field()) {
+                case 1 -> {
+                    Difference one = Difference.read(in.message());
+                    record.differences.put(one.peer(), one);
+                }
+                case 2 -> record.learn(Ruling.read(in.message()));
+                case 3 -> record.owner = in.varint();
+                case 4 -> {
+                    long[] fields = numbers(in.message(), new TreeSet<>());
+                    record.snapshotIndex = fields[1];
+                    record.snapshotSender = fields[2];
+                }
+                case 5 -> {
+                    long[] fields = numbers(in.message(), new TreeSet<>());
+                    record.received.put(fields[1], fields[2]);
+                }
+                default -> in.skip();
+            }
+        }
+        return record;
+    }
+
+    /** Returns the numbers of a message by field, and collects its list of member IDs. */
+    static long[] numbers(ProtoReader in, Set<Long> ids) {
+        long[] fields = new long[8];
+        while (in.next()) {
+            if (in.field() == ID_LIST_FIELD) {
+                ids.add(in.varint());
+            } else if (in.field() < fields.length) {
+                fields[in.field()] = in.varint();
+            } else {
+                in.skip();
+            }
+        }
+        return fields;
+    }
+}

@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.digest;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.raft.spi.SnapshotGuard;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apiguardian.api.API;
+
+/** Keeps the data of outvoted members from being copied, and reports the verdicts. Thread-safe. */
+@API(status = API.Status.INTERNAL)
+public final class Quarantine implements SnapshotGuard {
+    private final WriteComparison.Cluster cluster;
+    private final RecordKeeper keeper;
+    private final WriteSums sums;
+    private final Set<Long> withheld = ConcurrentHashMap.newKeySet(); // since the last round
+    private volatile Set<Long> waiting = Set.of();
+
+    Quarantine(WriteComparison.Cluster cluster, RecordKeeper keeper, WriteSums sums) {
+        this.cluster = cluster;
+        this.keeper = keeper;
+        this.sums = sums;
+    }
+
+    /** Returns the sentence that names the way around a verdict, and its price. */
+    public static String howToLift(long member) {
+        return "If no good copy is left, accept the wrong data with \"quoratectl lift-verdict "
+                + Long.toHexString(member)
+                + " --data-dir DIR\"; see docs/operators/troubleshooting.md#an-outvoted-member";
+    }
+
+    /** Returns why a cluster is not recovered from the data of an outvoted member. */
+    public static String noSurvivor(long member) {
+        return "a majority has outvoted this data. Recover another member, or restore a backup. " + howToLift(member);
+    }
+
+    public boolean isOutvoted(long member) {
+        return keeper.current().isOutvoted(member);
+    }
+
+    /** Returns whether a peer is in the majority that has outvoted this member. */
+    public boolean isOutvotedBy(long peer) {
+        Ruling own = keeper.current().rulings.get(cluster.memberId());
+        return own != null && own.majority().contains(peer);
+    }
+
+    /**
+     * Returns whether this member is outvoted, and no other. Several verdicts must not take a cluster out of service.
+     */
+    public boolean isOutvotedAlone() {
+        return !maySend()
+                && cluster.names().get().keySet().stream()
+                                .filter(this::isOutvoted)
+                                .count()
+                        <= 1;
+    }
+
+    /** Returns the encoded {@link ComparisonRecord} of this member. */
+    public Bytes record() {
+        return keeper.current().encode();
+    }
+
+    /** Returns why this member gives no snapshot to a peer or a client; empty if it does. */
+    public Optional<String> refusal() {
+        return maySend()
+                ? Optional.empty()
+                : Optional.of(
+                        "a majority has outvoted the data of this member, so it sends no snapshot. Use another member,"
+                                + " or read this one's keys with \"quoratectl export\". "
+                                + howToLift(cluster.memberId()));
+    }
+
+    @Override
+    public boolean maySend() {
+        return !isOutvoted(cluster.memberId());
+    }
+
+    @Override
+    public void withheld(long followerId) {
+        withheld.add(followerId);
+    }
+
+    /** Forgets the followers that have not asked for a snapshot since the last call. */
+    void endRound() {
+        waiting = new TreeSet<>(withheld);
+        withheld.clear();
+    }
+
+    @Override
+    public void checkSender(long senderId) throws IOException {
+        if (isOutvoted(senderId)) {
+            withheld.add(cluster.memberId());
+            throw new IOException("a majority has outvoted the data of the sender " + Long.toHexString(senderId));
+        }
+    }
+
+    @Override
+    public void received(long senderId, long index) throws IOException {
+        checkSender(senderId);
+        keeper.change(record -> record.received.put(index, senderId));
+        UncheckedIOException failure = keeper.save();
+        if (failure != null) {
+            throw new IOException("cannot record the sender of the snapshot: " + FailureText.of(failure), failure);
+        }
+    }
+
+    /** Called on the apply thread when a snapshot has replaced the data, before the applied index advances. */
+    public void installed(long index) {
+        sums.restartAt(index);
+        keeper.change(record -> record.install(index));
+        keeper.save();
+    }
+
+    /** Returns a problem for each verdict, for each difference that none explains, and for each waiting follower. */
+    public List<Problem> problems() {
+        ComparisonRecord record = keeper.current();
+        if (record.differences.isEmpty() && record.outvoted().isEmpty()) {
+            return List.of();
+        }
+        Map<Long, String> names = new TreeMap<>(cluster.names().get());
+        List<Problem> found = new ArrayList<>();
+        names.forEach((id, name) -> {
+            String subject = Long.toHexString(id);
+            Ruling ruling = record.rulings.get(id);
+            Difference one = record.differences.get(id);
+            if (ruling != null && ruling.stands()) {
+                found.add(ProblemCode.HASHES_MINORITY.of(subject, ruling.cause(name)));
+            } else if (one != null && maySend()) {
+                String self = names.getOrDefault(cluster.memberId(), "this member");
+                found.add(ProblemCode.HASHES_DIFFER.of(
+                        subject, Difference.describe(one.after(), one.last(), name, self)));
+            }
+            if (waiting.contains(id) && !record.outvoted().isEmpty()) {
+                long leader = maySend() ? record.outvoted().get(0) : cluster.memberId();
+                found.add(ProblemCode.HASHES_NO_SOURCE
+                        .of(
+                                subject,
+                                name + " needs a snapshot, and waits because a majority has outvoted the leader's data")
+                        .withRemedy(ProblemCode.HASHES_NO_SOURCE.remedy() + ". " + howToLift(leader)));
+            }
+        });
+        return found;
+    }
+}

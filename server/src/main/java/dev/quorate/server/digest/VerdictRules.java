@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.digest;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Begins and ends the verdicts in a member's record. ADR 0045 has the reasons for these rules.
+ *
+ * @param own the record to change
+ * @param peers the latest record of each peer that has answered; null for release 0.0.7, which sends none
+ * @param members the current members
+ */
+record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> peers, Set<Long> members) {
+    private static final int ENDED_MAX = 16;
+
+    void apply(LongPredicate removed, long appliedIndex) {
+        own.received.keySet().removeIf(index -> index <= appliedIndex);
+        own.rulings.replaceAll((id, one) -> one.stands() && id != own.owner && removed.test(id)
+                ? one.endedAt(Math.max(appliedIndex, one.last()) + 1)
+                : one);
+        followSnapshot();
+        own.differences.values().removeIf(one -> removed.test(one.peer()) || isSettled(one));
+        for (Difference one : own.differences.values()) {
+            count(one.peer(), one, Stream.concat(Stream.of(own.owner), one.agreeing().stream()));
+            count(
+                    own.owner,
+                    one,
+                    own.differences.values().stream().filter(one::isLike).map(Difference::peer));
+        }
+        followSnapshot(); // a new verdict may concern the former data, or the sender
+        List<Ruling> oldest = own.rulings.values().stream()
+                .filter(one -> !one.stands())
+                .sorted(Comparator.comparingLong(Ruling::until).reversed())
+                .skip(ENDED_MAX)
+                .toList();
+        own.rulings.values().removeAll(oldest);
+    }
+
+    /** A snapshot ends the verdict on the data that it replaces, and brings the verdict on its sender. */
+    private void followSnapshot() {
+        long index = own.snapshotIndex;
+        Ruling mine = own.rulings.computeIfPresent(
+                own.owner, (id, one) -> one.stands() && index > one.last() ? one.endedAt(index) : one);
+        Ruling sender = rulingOnSender(own);
+        if (sender != null && index >= sender.last() && (mine == null || mine.until() <= index)) {
+            begin(own.owner, sender.after(), index, Set.of());
+        }
+    }
+
+    /** Returns the verdict on the data from which a member has got its last snapshot. */
+    private @Nullable Ruling rulingOnSender(ComparisonRecord member) {
+        Ruling ruling = own.rulings.get(member.snapshotSender);
+        return ruling != null && !ruling.lifted() && member.snapshotIndex < ruling.until() ? ruling : null;
+    }
+
+    /** Returns whether the outvoted side has new data, or one side has copied the other after a lifted verdict. */
+    private boolean isSettled(Difference difference) {
+        long peer = difference.peer();
+        boolean copied = hasCopied(own.owner, peer, difference) || hasCopied(peer, own.owner, difference);
+        return Stream.of(own.owner, peer)
+                .flatMap(id -> Stream.ofNullable(own.rulings.get(id)))
+                .anyMatch(one -> one.lifted() ? copied : isBeforeReplacement(one.member(), difference));
+    }
+
+    private boolean hasCopied(long member, long sender, Difference difference) {
+        ComparisonRecord record = recordOf(member);
+        return record != null && record.snapshotSender == sender && record.snapshotIndex >= difference.last();
+    }
+
+    /** Begins a verdict if a majority of the members has written the same other rows, and may vote. */
+    private void count(long odd, Difference range, Stream<Long> others) {
+        long began = Math.min(range.after(), firstDifferenceOf(odd));
+        Ruling known = own.rulings.get(odd);
+        if (!members.contains(odd) || (known != null && known.until() > began)) {
+            return;
+        }
+        Set<Long> votes = others.filter(id -> mayVote(id, began)).collect(Collectors.toCollection(TreeSet::new));
+        if (odd != own.owner
+                && votes.stream().map(this::recordOf).anyMatch(one -> one != null && one.snapshotIndex > 0)) {
+            // A peer that has not compared yet may find that the difference began before that snapshot.
+            votes.removeIf(id -> {
+                ComparisonRecord record = recordOf(id);
+                return record != null && !record.differences.containsKey(odd);
+            });
+        }
+        if (2 * votes.size() > members.size()) {
+            begin(odd, range.after(), range.last(), votes);
+        }
+    }
+
+    /** Returns the entry before the first known difference between a member and any other. */
+    private long firstDifferenceOf(long member) {
+        return members.stream()
+                .flatMap(id -> Stream.ofNullable(recordOf(id))
+                        .flatMap(record -> record.differences.values().stream())
+                        .filter(one -> id == member || one.peer() == member))
+                .filter(one -> !isBeforeReplacement(member, one))
+                .mapToLong(Difference::after)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** The record of a peer that is down may still have a difference from data that is gone. */
+    private boolean isBeforeReplacement(long member, Difference difference) {
+        Ruling ruling = own.rulings.get(member);
+        return ruling != null && !ruling.lifted() && !ruling.stands() && ruling.until() > difference.after();
+    }
+
+    private boolean mayVote(long member, long began) {
+        ComparisonRecord record = recordOf(member);
+        if (!members.contains(member) || own.isOutvoted(member)) {
+            return false;
+        } else if (record == null) {
+            return peers.containsKey(member);
+        }
+        Ruling sender = rulingOnSender(record);
+        return record.snapshotIndex <= began
+                && (sender == null || sender.majority().contains(member));
+    }
+
+    private void begin(long member, long after, long last, Set<Long> majority) {
+        Ruling known = own.rulings.get(member);
+        own.learn(new Ruling(
+                member, known == null ? 1 : known.round() + 1, after, last, Long.MAX_VALUE, false, majority));
+    }
+
+    private @Nullable ComparisonRecord recordOf(long member) {
+        return member == own.owner ? own : peers.get(member);
+    }
+}

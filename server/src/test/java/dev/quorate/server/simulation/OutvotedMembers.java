@@ -1,0 +1,321 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.Permission;
+import dev.quorate.api.model.PermissionType;
+import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.seed.Tally;
+import dev.quorate.schema.Buckets;
+import dev.quorate.server.digest.Verdict;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * One member writes a wrong row, and the cluster lives with it: members restart, miss entries, need snapshots and are
+ * replaced, and later entries show the difference again. At the end, an operator follows the manual until no member
+ * reports a problem. The rules look at the rows themselves to see which copies are wrong.
+ */
+final class OutvotedMembers implements AutoCloseable {
+    private static final int STEP_EVENTS = 4_000;
+    private static final int WAIT_MILLIS_MAX = 120_000;
+    private static final int ROUND_MILLIS = 6_000; // covers one comparison, also with a slow clock
+
+    enum Rule {
+        NO_GOOD_COPY_OVERWRITTEN,
+        COPY_HAS_NO_VOTE,
+        HANDS_OVER,
+        NOT_READY,
+        FOLLOWER_WAITS,
+        LIFT_ENDS_THE_WAIT,
+        SNAPSHOT_ENDS_THE_VERDICT,
+        REMEDY
+    }
+
+    private final ServerSimulation world;
+    final Tally<Rule> tally = new Tally<>(Rule.class);
+    private final Set<Long> wrong = new TreeSet<>(); // members whose rows were wrong when they last ran
+    private final Set<Long> everWrong = new TreeSet<>();
+    private boolean isolated; // each wrong member has saved a verdict on itself
+    private boolean lifted;
+    private int urls;
+
+    OutvotedMembers(long seed) {
+
+        world = new ServerSimulation(seed, seed % 4 == 0 ? 5 : 3);
+    }
+
+    String run(int events) {
+        plant();
+        for (int step = 0; step < events / STEP_EVENTS; step++) {
+            world.awaitLeader();
+            switch (world.dice(7)) {
+                case 0 ->
+                    running().stream()
+                            .filter(one -> world.dice(2) == 0)
+                            .forEach(one -> one.host().crash(world));
+                case 1 -> missEntries(any().host()).resume();
+                case 2 -> replace(any());
+                case 3, 4 -> leaveOnlyAWrongLeader();
+                case 5 -> world.awaitLeader().services().maintenance().moveLeader(any().memberId());
+                default -> world.steps(STEP_EVENTS / 10);
+            }
+            differAgain();
+            checkService();
+        }
+        remedy();
+        world.run(0);
+        return world.summary() + ", " + tally;
+    }
+
+    /** In half of the runs, one member misses the wrong entry, and may get a snapshot of either side. */
+    private void plant() {
+        world.pass(1_000);
+        running().forEach(one -> one.crashIn(0));
+        ServerProcess victim = world.dice(2) == 0 ? world.awaitLeader() : any();
+        ServerMember away = world.anyOther(victim).host();
+        if (world.dice(2) == 0) {
+            stop(away);
+        }
+        await("the wrong entry is applied", () -> {
+            world.wrongWrite().plant(victim, victim.memberId());
+            pass(1_000);
+            return !wrong.isEmpty();
+        });
+        pass(world.dice(2) * ROUND_MILLIS);
+        write(world.dice(2) * 400);
+        away.resume();
+        differAgain();
+    }
+
+    /** Only wrong copies have this role, so only they write a row. */
+    private void differAgain() {
+        world.awaitLeader()
+                .services()
+                .auth()
+                .roleGrantPermission(
+                        WrongWrite.WRONG, new Permission(PermissionType.READ, KeyRange.single(Bytes.utf8("k"))));
+        pass(2 * ROUND_MILLIS);
+        if (2 * wrongRunning().size() > running().size()
+                && wrongRunning().size() < running().size()
+                && !lifted) {
+            tally.count(Rule.COPY_HAS_NO_VOTE);
+        }
+    }
+
+    private ServerMember missEntries(ServerMember member) {
+        stop(member);
+        write(world.dice(3) == 0 ? 30 : 400);
+        return member;
+    }
+
+    /** The good members that have the whole log go down, and those that lack its end return. */
+    private void leaveOnlyAWrongLeader() {
+        if (!isolated || wrongRunning().size() != 1) {
+            return;
+        }
+        ServerProcess odd = wrongRunning().get(0);
+        List<ServerMember> good =
+                world.others(odd).stream().map(ServerProcess::host).toList();
+        List<ServerMember> behind = good.subList(0, good.size() / 2);
+        behind.forEach(this::missEntries);
+        good.forEach(this::stop);
+        behind.forEach(ServerMember::resume);
+        await(
+                "a good member takes over, or a problem says that it waits",
+                () -> hasGoodLeader()
+                        || !subjects(odd, ProblemCode.HASHES_NO_SOURCE).isEmpty());
+        tally.count(hasGoodLeader() ? Rule.HANDS_OVER : Rule.FOLLOWER_WAITS);
+        if (!hasGoodLeader() && world.dice(3) == 0) {
+            lifted = true;
+            isolated = false;
+            world.wrongWrite().lift(any().memberId(), odd.memberId());
+            write(1);
+            tally.count(Rule.LIFT_ENDS_THE_WAIT);
+        }
+        good.forEach(ServerMember::resume);
+    }
+
+    private void checkService() {
+        if (isolated && !wrongRunning().isEmpty()) {
+            await("an outvoted member hands over its leadership", this::hasGoodLeader);
+            for (ServerProcess one : running()) {
+                boolean ready = one.services()
+                        .health()
+                        .check("data_corruption")
+                        .join()
+                        .failure()
+                        .isEmpty();
+                world.rules()
+                        .require(
+                                ready != wrongRunning().equals(List.of(one)),
+                                "only a member that alone is outvoted is not ready",
+                                one);
+                world.rules()
+                        .require(
+                                subjects(one, ProblemCode.HASHES_MINORITY).equals(wrong),
+                                "a verdict stays until the data is replaced",
+                                one,
+                                wrong);
+            }
+            tally.count(Rule.NOT_READY);
+        }
+    }
+
+    /** Replaces the outvoted members. Without a verdict, it keeps the leader's side, and replaces the other. */
+    private void remedy() {
+        for (int attempt = 0; ; attempt++) {
+            ServerProcess leader = world.awaitLeader();
+            Set<Long> odd = subjects(leader, ProblemCode.HASHES_MINORITY);
+            if (odd.isEmpty()) {
+                odd = subjects(leader, ProblemCode.HASHES_DIFFER);
+            }
+            Set<Long> named = odd;
+            List<ServerProcess> reporting = running().stream()
+                    .filter(one -> one.problems().stream()
+                            .anyMatch(problem ->
+                                    problem.isCurrent() && problem.code().startsWith("hashes.")))
+                    .toList();
+            if (reporting.isEmpty()) {
+                world.rules()
+                        .require(
+                                wrong.isEmpty() || wrong.size() == running().size(), "a difference is reported", wrong);
+                return;
+            }
+            world.rules()
+                    .require(
+                            attempt < running().size(),
+                            "each state has a remedy that ends it",
+                            reporting.get(0).problems());
+            replace(running().stream()
+                    .filter(one -> named.contains(one.memberId()))
+                    .findFirst()
+                    .orElse(reporting.get(0)));
+            tally.count(Rule.REMEDY);
+            differAgain();
+        }
+    }
+
+    private void replace(ServerProcess old) {
+        stop(old.host());
+        repeat(
+                one -> one.services().cluster().memberRemove(old.memberId()),
+                one -> one.member().membership().isRemoved(old.memberId()));
+        wrong.remove(old.memberId());
+        write(world.dice(2) * 400);
+        int known = world.members().size();
+        List<String> url = List.of("http://replacement" + ++urls + ":2380");
+        repeat(
+                one -> one.services().cluster().memberAdd(url, true),
+                one -> world.members().size() > known);
+        long id = world.members().get(known).id();
+        world.awaitLeader();
+        repeat(
+                one -> one.services().cluster().memberPromote(id),
+                one -> !one.member().membership().isLearner(id));
+    }
+
+    private void repeat(Function<ServerProcess, CompletableFuture<?>> request, Predicate<ServerProcess> isDone) {
+        await("the operator's request succeeds", () -> {
+            request.apply(any());
+            pass(1_000);
+            return running().stream().allMatch(isDone);
+        });
+    }
+
+    private void write(int entries) {
+        for (int left = entries; left > 0; left -= 20) {
+            await("a quorum accepts writes", () -> {
+                CompletableFuture<?> last = null;
+                for (int i = 0; i < 20; i++) {
+                    last = any().services()
+                            .kv()
+                            .deleteRange(DeleteRangeRequest.of(KeyRange.single(Bytes.utf8("none"))));
+                }
+                pass(100);
+                return last.isDone() && !last.isCompletedExceptionally();
+            });
+            running()
+                    .forEach(one ->
+                            one.host().storage().flush(one.host().storage().waiting()));
+        }
+    }
+
+    private void stop(ServerMember member) {
+        member.retire();
+        member.crash(world);
+    }
+
+    private void pass(int millis) {
+        for (int passed = 0; passed < millis; passed += 100) {
+            world.pass(100);
+            running().forEach(this::checkCopy);
+            isolated |= !lifted
+                    && !wrong.isEmpty()
+                    && wrong.stream()
+                            .allMatch(id -> world.wrongWrite().recordOf(id).isOutvoted(id));
+        }
+    }
+
+    private void checkCopy(ServerProcess one) {
+        long id = one.memberId();
+        if (one.member().state().engine().get(Buckets.AUTH_ROLES, Bytes.utf8(WrongWrite.WRONG)) != null) {
+            world.rules().require(!wrong.add(id) || !isolated, "no good copy is overwritten after the verdict", one);
+            everWrong.add(id);
+        } else if (one.member().state().engine().get(Buckets.AUTH_ROLES, Bytes.utf8(WrongWrite.RIGHT)) != null
+                && wrong.remove(id)
+                && isolated) {
+            tally.count(Rule.SNAPSHOT_ENDS_THE_VERDICT);
+        } else if (isolated) {
+            tally.count(Rule.NO_GOOD_COPY_OVERWRITTEN);
+        }
+        for (Verdict verdict : one.member().verdicts()) {
+            world.rules()
+                    .require(lifted || everWrong.contains(verdict.member()), "no good copy is outvoted", one, verdict);
+        }
+    }
+
+    private static Set<Long> subjects(ServerProcess one, ProblemCode code) {
+        return one.problems().stream()
+                .filter(problem -> problem.isCurrent() && code.is(problem))
+                .map(problem -> Long.parseUnsignedLong(problem.subject(), 16))
+                .collect(Collectors.toSet());
+    }
+
+    private boolean hasGoodLeader() {
+        return running().stream().anyMatch(one -> one.status().isLeader() && !wrong.contains(one.memberId()));
+    }
+
+    private List<ServerProcess> running() {
+        return world.others(null);
+    }
+
+    private List<ServerProcess> wrongRunning() {
+        return running().stream().filter(one -> wrong.contains(one.memberId())).toList();
+    }
+
+    private ServerProcess any() {
+        return world.anyOther(null);
+    }
+
+    private void await(String rule, BooleanSupplier condition) {
+        long start = world.nanos();
+        while (!condition.getAsBoolean()) {
+            world.rules().require((world.nanos() - start) / 1_000_000 < WAIT_MILLIS_MAX, rule, wrong);
+            pass(100);
+        }
+    }
+
+    @Override
+    public void close() {
+        world.close();
+    }
+}
