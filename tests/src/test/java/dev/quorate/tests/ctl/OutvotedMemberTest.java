@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.server.datadir.DifferencesFile;
+import dev.quorate.server.digest.ComparisonRecord;
+import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.tests.harness.Program;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The commands that copy the data of a member, in a cluster whose leader has a wrong value. */
+@Tag("slow")
+@Timeout(240)
+class OutvotedMemberTest extends EmbeddedNodes {
+    private final Node odd = new Node();
+    private final Node good = new Node();
+    private final Node third = new Node();
+    private String id = "";
+
+    private void outvote(boolean autopilot) {
+        for (Node node : nodes) {
+            Path file = work.resolve(node.name + ".db");
+            try (EmbeddedMember source =
+                    EmbeddedMember.inMemory().listen("http://127.0.0.1:0").start()) {
+                source.kv()
+                        .put(PutRequest.of(Bytes.utf8("a"), Bytes.utf8(node == odd ? "wrong" : "right")))
+                        .join();
+                succeeds(source.clientUrls().get(0), "snapshot save " + file);
+            }
+            succeeds(
+                    node.url,
+                    "snapshot restore " + file + " --name " + node.name + dataDir(node) + " --initial-cluster "
+                            + initialCluster() + " --initial-advertise-peer-urls " + node.peerUrl);
+            node.settings.put("autopilot", String.valueOf(autopilot));
+        }
+        cluster(odd, good, third);
+        long member = odd.status().header().memberId();
+        id = Long.toHexString(member);
+        succeeds(odd.url, "put a --ignore-value");
+        Conditions.await(
+                "the saved verdicts",
+                () -> nodes.stream()
+                        .map(node -> new DifferencesFile(work.resolve(node.name + "/member")).read())
+                        .allMatch(record -> ComparisonRecord.decode(record).isOutvoted(member)));
+        Conditions.await(
+                "another leader",
+                () -> !List.of(0L, member).contains(odd.status().leader()));
+    }
+
+    @Test
+    void givesNoSnapshotAndIsNoSurvivorUntilItsVerdictIsLifted() {
+        outvote(false);
+        Path file = work.resolve("saved.db");
+        assertThat(run(odd.url, "snapshot save " + file).err()).contains("outvoted");
+        assertThat(file).doesNotExist();
+        succeeds(odd.url + "," + good.url, "snapshot save --latest " + file);
+        assertThat(succeeds(good.url, "export a --snapshot " + file)).contains("right");
+        assertThat(succeeds(odd.url, "export a")).contains("wrong");
+        assertThat(run(good.url + "," + third.url, "move-leader " + id).err()).contains("outvoted");
+
+        nodes.forEach(Node::stop);
+        odd.settings.put("force-new-cluster", "true");
+        assertThatThrownBy(() -> odd.launch().member()).hasMessageContaining("lift-verdict " + id);
+        odd.stop();
+        assertThat(run(odd.url, "lift-verdict 1" + dataDir(odd)).err()).contains("nothing was changed", id);
+        succeeds(odd.url, "lift-verdict " + id + dataDir(odd));
+        odd.launch().put("after", 1);
+        succeeds(odd.url, "snapshot save " + file);
+    }
+
+    @Test
+    void isNotRecoveredDespiteItsNewerLogUntilItsVerdictIsLifted() {
+        outvote(true);
+        good.stop();
+        Conditions.retry("a later write", () -> odd.put("later", 1), revision -> true);
+        third.stop();
+        Conditions.retry(
+                "the refusal",
+                () -> run(odd.url, "recover --yes" + dataDir(odd)),
+                result -> result.err().contains("lift-verdict " + id));
+        succeeds(odd.url, "lift-verdict " + id + dataDir(odd));
+        assertThat(succeeds(odd.url, "recover" + dataDir(odd))).contains("continues the cluster from this instance");
+    }
+
+    private String dataDir(Node node) {
+        return " --data-dir " + work.resolve(node.name);
+    }
+
+    private static Program run(String endpoints, String line) {
+        return new InProcessCtl(endpoints).run(line, "");
+    }
+
+    private static String succeeds(String endpoints, String line) {
+        Program result = run(endpoints, line);
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        return result.out();
+    }
+}
