@@ -8,6 +8,8 @@ import dev.quorate.lease.Lessor;
 import dev.quorate.lease.Renewal;
 import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
+import dev.quorate.membership.ServerVersion;
+import dev.quorate.membership.VersionDecision;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.schema.Command;
 import dev.quorate.server.replication.Replication;
@@ -31,12 +33,18 @@ import org.slf4j.Logger;
  * follows it in the log. Nothing is proposed under the lock, since that may run callbacks which renew. A leader that
  * runs etcd or an earlier release clears none, unless it has the feature gate. Without that gate, checkpoints are
  * therefore saved only while all members confirm that they clear them, and are removed when one does not.
+ *
+ * <p>Below cluster version 3.6, etcd by default clears a checkpoint only in memory, and reads the stored one again at
+ * each startup ({@code shouldPersistCheckpoints} in its {@code lessor.go}). Applying a checkpoint always stores it
+ * here, because members compare their writes. So in such a cluster, and during a downgrade, the leader proposes only to
+ * remove checkpoints, whatever the gate says.
  */
 final class LeaseCheckpoints {
     static final long INTERVAL_SECONDS = 5;
 
     private static final Logger LOG = Logs.of(LeaseCheckpoints.class);
     private static final int BATCH_MAX = 1000;
+    private static final ServerVersion STORES_CHECKPOINTS = new ServerVersion(3, 6, 0);
 
     /** Whether the other members clear a checkpoint at a renewal. The last that applies to any member counts. */
     enum Clearing {
@@ -49,6 +57,11 @@ final class LeaseCheckpoints {
     interface Cluster {
         /** Returns the term in which this member manages the leases, or 0. */
         long primaryTerm();
+
+        /** Returns the cluster version; empty until it is decided. */
+        String version();
+
+        boolean isDowngrading();
 
         /** Appends in the order of the calls, and only in the term. The result completes when it is applied. */
         CompletableFuture<?> propose(Command.LeaseCheckpoint command, long term);
@@ -101,10 +114,10 @@ final class LeaseCheckpoints {
     private CompletableFuture<Void> update() {
         long term = cluster.primaryTerm();
         boolean due = (gate || byDefault) && lessor.isCheckpointDue(clock.monotonicNanos());
-        if (term == 0 || !(due || (!gate && lessor.hasCheckpoints()))) {
+        if (term == 0 || !(due || lessor.hasCheckpoints())) {
             return CompletableFuture.completedFuture(null);
         }
-        return (gate ? CompletableFuture.completedFuture(Clearing.ALL) : cluster.askMembers())
+        return clearing()
                 .thenCompose(clearing -> {
                     report(clearing);
                     return clearing == Clearing.NOT_ALL
@@ -117,10 +130,20 @@ final class LeaseCheckpoints {
                 });
     }
 
+    private CompletableFuture<Clearing> clearing() {
+        ServerVersion version = ServerVersion.parse(cluster.version());
+        if (version == null || version.equals(VersionDecision.MIN_CLUSTER_VERSION)) {
+            return cluster.askMembers();
+        } else if (cluster.isDowngrading() || version.compareTo(STORES_CHECKPOINTS) < 0) {
+            return CompletableFuture.completedFuture(Clearing.NOT_ALL);
+        }
+        return gate ? CompletableFuture.completedFuture(Clearing.ALL) : cluster.askMembers();
+    }
+
     private void report(Clearing clearing) {
         if (clearing != Clearing.ALL && !heldBack) {
-            LOG.info(
-                    "the remaining TTL of leases is not saved while a member is unreachable, or runs etcd or an earlier release");
+            LOG.info("the remaining TTL of leases is not saved while a member is unreachable, or runs etcd or an"
+                    + " earlier release, or while a downgrade is enabled");
         } else if (clearing == Clearing.ALL && heldBack) {
             LOG.info("the remaining TTL of long leases is saved again");
         }
@@ -196,6 +219,16 @@ final class LeaseCheckpoints {
         @Override
         public long primaryTerm() {
             return replication.leaders().primaryTerm();
+        }
+
+        @Override
+        public String version() {
+            return membership.clusterVersion();
+        }
+
+        @Override
+        public boolean isDowngrading() {
+            return membership.downgrade().enabled();
         }
 
         @Override

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -50,6 +51,9 @@ class LeaseCheckpointsModelTest implements LeaseCheckpoints.Cluster, Clock {
     private LeaseCheckpoints leader = new LeaseCheckpoints(lessor, this, this, false);
     private final Random random = new Random(TestSeed.VALUE);
     private boolean reachable = true;
+    private boolean gate;
+    private String version = "3.7.0";
+    private boolean downgrading;
     private long term;
     private long nanos;
     private int expired;
@@ -85,6 +89,16 @@ class LeaseCheckpointsModelTest implements LeaseCheckpoints.Cluster, Clock {
                 !reachable ? Clearing.UNKNOWN : members.contains(Kind.EARLIER) ? Clearing.NOT_ALL : Clearing.ALL);
     }
 
+    @Override
+    public String version() {
+        return version;
+    }
+
+    @Override
+    public boolean isDowngrading() {
+        return downgrading;
+    }
+
     private void applyNext() {
         Entry entry = log.remove();
         for (Command.Checkpoint each : entry.command.checkpoints()) {
@@ -110,7 +124,7 @@ class LeaseCheckpointsModelTest implements LeaseCheckpoints.Cluster, Clock {
         }
         log.clear();
         leaderKind = kind;
-        leader = new LeaseCheckpoints(lessor, this, this, false);
+        leader = new LeaseCheckpoints(lessor, this, this, gate);
         if (kind == Kind.EMBEDDED) {
             leader.saveByDefault();
         }
@@ -195,6 +209,36 @@ class LeaseCheckpointsModelTest implements LeaseCheckpoints.Cluster, Clock {
             elect(Kind.EMBEDDED);
         }
         assertThat(expired).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true,  3.5.0, false, EARLIER,  false",
+        "false, 3.5.0, false, EMBEDDED, false",
+        "true,  3.6.0, false, EARLIER,  true",
+        "true,  3.7.0, true,  SERVER,   false",
+        "false, 3.6.0, true,  EMBEDDED, false",
+        "true,  3.0.0, false, EARLIER,  false",
+        "true,  3.0.0, false, SERVER,   true",
+        "false, '',    false, EMBEDDED, true"
+    })
+    void leavesNoCheckpointForAnEtcdThatMayNotClearIt(
+            boolean withGate, String clusterVersion, boolean downgrade, Kind other, boolean kept) {
+        gate = withGate;
+        version = clusterVersion;
+        downgrading = downgrade;
+        members = List.of(Kind.EMBEDDED, other);
+        lessor.grant(1, TTL, nanos);
+        lessor.checkpoint(1, TTL - 1, nanos);
+        elect(Kind.EMBEDDED);
+        pass(5);
+        settle();
+        assertThat(lessor.hasCheckpoints()).isEqualTo(kept);
+
+        pass(400);
+        var unused = leader.saveAll();
+        settle();
+        assertThat(saves > 0).isEqualTo(kept);
     }
 
     @Test
