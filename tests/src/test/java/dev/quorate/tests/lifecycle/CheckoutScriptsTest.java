@@ -61,9 +61,10 @@ class CheckoutScriptsTest {
     void waitsForTheBuildOfAnotherCommand(String locker) throws IOException, InterruptedException {
         Files.writeString(work.resolve("during"), "touch began; until grep -qs waiting second; do sleep 0.05; done");
 
-        List<String> started = run("for tool in bash dirname readlink find mkdir touch rm chmod grep sleep " + locker
-                + "; do ln -s \"$(command -v $tool)\" tools; done; PATH=$1/tools; "
-                + "./quorated & until [ -e began ]; do sleep 0.05; done; ./quoratectl 2> second; wait $!");
+        List<String> started =
+                run("for tool in bash dirname readlink find mkdir touch rm chmod grep sleep tee " + locker
+                        + "; do ln -s \"$(command -v $tool)\" tools; done; PATH=$1/tools; "
+                        + "./quorated & until [ -e began ]; do sleep 0.05; done; ./quoratectl 2> second; wait $!");
 
         assertThat(started).containsExactlyInAnyOrder("quorated", "quoratectl");
         assertThat(builds()).singleElement().asString().contains("-Darchives=later");
@@ -76,6 +77,19 @@ class CheckoutScriptsTest {
                                 "echo 'kill -KILL $$' > during; ./quorated || echo failed; : > during; ./quoratectl; ./quorated"))
                 .containsExactly("failed", "quoratectl", "quorated");
         assertThat(builds()).hasSize(2);
+    }
+
+    @Test
+    void showsTheErrorOutputThatMaven4LogsAsAWarningAndKeepsTheWholeLog() throws IOException, InterruptedException {
+        Files.writeString(
+                work.resolve("during"),
+                "echo '[WARNING] other'; echo '[WARNING] [stderr] duplicate entry: LICENSE'; exit 1");
+
+        assertThat(String.join("\n", run("./quorated 2>&1 || echo not started")))
+                .contains("duplicate entry: LICENSE", "target/build.log")
+                .doesNotContain("[WARNING] other")
+                .endsWith("not started");
+        assertThat(work.resolve("target/build.log")).content().contains("[WARNING] other");
     }
 
     @Test
