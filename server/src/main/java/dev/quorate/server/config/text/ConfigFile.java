@@ -52,6 +52,7 @@ public final class ConfigFile {
     private static final String MERGE = "<<";
     private static final int DEPTH_MAX = 32;
     private static final int ALIAS_CHARS_MAX = 100_000;
+    private static final BigDecimal SECOND_NANOS = BigDecimal.valueOf(1_000_000_000);
 
     private ConfigFile() {}
 
@@ -256,6 +257,9 @@ public final class ConfigFile {
      * @param place position of the key, for the message
      */
     static String textOf(Setting setting, Object value, String place) {
+        if (setting.type() == Setting.Type.DURATION && setting.isOwn()) {
+            return ownDuration(setting, value, place);
+        }
         String expected;
         switch (setting.type()) {
             case BOOL -> {
@@ -288,9 +292,28 @@ public final class ConfigFile {
                 && setting.type() != Setting.Type.STRINGS
                 && !new GoSchema().resolve(text, true).equals(Tag.STR)
                 && !text.isEmpty();
-        throw new InvalidSettingException(setting.key() + " in the configuration file" + place + " must be "
-                + expected + ", but is " + (value instanceof String ? "the string \"" + value + "\"" : value)
-                + (quoted ? "; remove the quotes" : ""));
+        throw new InvalidSettingException(
+                mustBe(expected, setting, value, place) + (quoted ? "; remove the quotes" : ""));
+    }
+
+    /** A duration that etcd lacks may have a unit. Less than a second in nanoseconds was meant in another unit. */
+    private static String ownDuration(Setting setting, Object value, String place) {
+        boolean nanos = value instanceof BigDecimal number
+                && number.stripTrailingZeros().scale() <= 0
+                && (number.signum() == 0 || number.compareTo(SECOND_NANOS) >= 0);
+        String text = nanos ? ((BigDecimal) value).toBigInteger() + "ns" : value.toString();
+        try {
+            setting.check(text);
+            return text;
+        } catch (IllegalArgumentException e) {
+            throw new InvalidSettingException(mustBe("a duration with a unit, such as 30s or 6h", setting, value, place)
+                    + "; a bare number counts nanoseconds, and must be 0 or at least one second");
+        }
+    }
+
+    private static String mustBe(String expected, Setting setting, Object value, String place) {
+        return setting.key() + " in the configuration file" + place + " must be " + expected + ", but is "
+                + (value instanceof String ? "the string \"" + value + "\"" : value);
     }
 
     /** Types of scalars without quotes and without a tag. */

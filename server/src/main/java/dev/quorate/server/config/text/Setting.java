@@ -285,6 +285,10 @@ public final class Setting {
         return given != null;
     }
 
+    boolean isOwn() {
+        return own;
+    }
+
     boolean differsFromDefault() {
         return given != null
                 && !given.isEmpty()
