@@ -142,6 +142,51 @@ class SettingsTest {
         return of(Map.of("config-file", file.toString()), Map.of());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"backup-interval", "backup-log-interval", "autopilot-remove-after"})
+    void takesOwnDurationsWithAUnitAndRejectsABareNumberBelowASecond(String key, @TempDir Path folder)
+            throws IOException {
+        for (String number : List.of("1", "600", "21600000", "2.16e7", "999999999", "-5", "0.5", "'600'")) {
+            assertThatThrownBy(() -> ofFile(folder, key + ": " + number))
+                    .isInstanceOf(InvalidSettingException.class)
+                    .hasMessageContainingAll(key, "line 1", "with a unit", "nanoseconds")
+                    .hasMessageNotContaining("remove the quotes");
+        }
+        assertThat(ofFile(folder, key + ": 6h").get(key)).isEqualTo("6h");
+        assertThat(ofFile(folder, key + ": '200ms'").get(key)).isEqualTo("200ms");
+        assertThat(ofFile(folder, key + ": 0").get(key)).isEqualTo("0ns");
+        assertThat(ofFile(folder, key + ": 1000000000").get(key)).isEqualTo("1000000000ns");
+        assertThatThrownBy(() -> ofFile(folder, key + ": 1d")).hasMessageContainingAll(key, "1d", "such as");
+    }
+
+    @Test
+    void keepsEtcdsDurationsBelowASecond(@TempDir Path folder) throws IOException {
+        assertThat(ofFile(folder, "backend-batch-interval: 10000000").get("backend-batch-interval"))
+                .isEqualTo("10000000ns");
+    }
+
+    @Test
+    void theDefaultRetentionOfAPackageYieldsToEveryExplicitSetting(@TempDir Path folder) throws IOException {
+        String name = "auto-compaction-retention";
+        String variable = "QUORATE_DEFAULT_AUTO_COMPACTION_RETENTION";
+        Map<String, String> installed = Map.of(variable, "1h");
+        assertThat(of(Map.of(), installed).member())
+                .isEqualTo(of(Map.of(name, "1h"), Map.of()).member());
+        assertThat(of(Map.of("auto-compaction-mode", "periodic"), installed).get(name))
+                .isEqualTo("1h");
+
+        String file = Files.writeString(folder.resolve("c.yaml"), "").toString();
+        for (Map<String, String> line :
+                List.of(Map.of(name, "0"), Map.of("auto-compaction-mode", "revision"), Map.of("config-file", file))) {
+            assertThat(of(line, installed).get(name)).isEqualTo("0");
+        }
+        for (String value : List.of("72h", "0", "")) {
+            assertThat(of(Map.of(), Map.of(variable, "1h", "ETCD_AUTO_COMPACTION_RETENTION", value))
+                            .get(name))
+                    .isEqualTo(value.isEmpty() ? "0" : value);
+        }
+    }
+
     /** Expected results were observed with etcd 3.7.1 and the same files. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
