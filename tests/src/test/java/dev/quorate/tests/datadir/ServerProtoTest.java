@@ -162,7 +162,7 @@ class ServerProtoTest {
                 has_leader: true leader_id: 5 forcing: true
                 """);
 
-        assertThat(report.status()).isEqualTo(new Report.Status(true, false, true, false, 5, null));
+        assertThat(report.status()).isEqualTo(new Report.Status(true, false, true, false, 5, null, Bytes.EMPTY));
         assertThat(report.instance().lineage().forks())
                 .containsExactly(new Lineage.Fork(6, 10, new Position(2, 12), 5, 9));
         assertThat(report.instance().repair().file().revision()).isEqualTo(4);
