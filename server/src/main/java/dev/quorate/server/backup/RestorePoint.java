@@ -83,13 +83,11 @@ public final class RestorePoint {
             throw all.gap(log);
         }
         // A new leader may not know the last mark of its predecessor, so its first segment need not repeat that.
-        int before = -1;
-        for (int i = 0; i < at; i++) {
-            before = before < 0 || chain.get(i).millis() >= chain.get(before).millis() ? i : before;
+        // Its clock may be behind too, so the times do not show which segment has the last mark.
+        long index = base.index();
+        for (int i = at - 1; i >= 0 && chain.get(i).last() > index; i--) {
+            index = Math.max(index, all.read(i).lastMark().index());
         }
-        long index = before < 0
-                ? base.index()
-                : Math.max(base.index(), all.read(before).lastMark().index());
         // The marks of a later leader may be earlier, so the first mark after the time ends the search.
         for (LogMark mark :
                 at == chain.size() ? List.<LogMark>of() : all.read(at).marks()) {
