@@ -4,10 +4,14 @@ package dev.quorate.server.backup;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.timeline.Timeline;
+import dev.quorate.server.timeline.TimelineId;
+import dev.quorate.server.timeline.TimelineState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The age of the oldest committed write that the backup location cannot restore, as an upper bound.
@@ -28,6 +32,7 @@ final class BackupLag {
     private boolean leading;
     private long applied;
     private long restorable = UNKNOWN; // the last entry that can be restored
+    private @Nullable TimelineId timeline; // of that entry
     private long completeNanos; // a time at which no later entry was committed yet
     private long tickNanos;
     private long unknownNanos; // for which this member has led since it last read the location
@@ -42,9 +47,12 @@ final class BackupLag {
         patienceNanos = archives ? FIRST_UPLOAD_NANOS : 0;
     }
 
-    synchronized void tick(boolean leader, long appliedIndex) {
+    synchronized void tick(boolean leader, TimelineState held, long appliedIndex) {
         long now = clock.monotonicNanos();
         long ledNanos = leading ? now - tickNanos : 0;
+        if (held instanceof Timeline current) {
+            follow(current.id());
+        }
         if (restorable == UNKNOWN) {
             unknownNanos += ledNanos;
         } else if (leading) {
@@ -57,10 +65,19 @@ final class BackupLag {
         completeNanos = applied <= restorable ? now : completeNanos;
     }
 
-    /** Notes a state that can be restored. An earlier one than is known already changes nothing. */
-    synchronized void reach(LogMark state) {
+    /** After a rollback of all volumes, the former timeline has higher indexes than this log, but not its writes. */
+    private void follow(TimelineId id) {
+        if (restorable != UNKNOWN && !id.equals(timeline)) {
+            restorable = 0;
+        }
+        timeline = id;
+    }
+
+    /** Notes a state that can be restored. An earlier state of the same timeline changes nothing. */
+    synchronized void reach(TimelineId id, LogMark state) {
+        follow(id);
         if (restorable == UNKNOWN) {
-            fallBackTo(state);
+            fallBackTo(id, state);
         } else if (state.index() > restorable) {
             restorable = state.index();
             completeNanos += Math.max(0, nanosOf(state) - completeNanos);
@@ -68,7 +85,8 @@ final class BackupLag {
     }
 
     /** Notes the latest state that can be restored, after the location has lost a later one. */
-    synchronized void fallBackTo(LogMark state) {
+    synchronized void fallBackTo(TimelineId id, LogMark state) {
+        timeline = id;
         restorable = state.index();
         completeNanos = nanosOf(state);
         if (state.index() == 0) { // without a backup, the time is that of the ID, which the first writes precede

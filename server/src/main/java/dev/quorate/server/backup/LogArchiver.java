@@ -142,7 +142,7 @@ final class LogArchiver {
             List<Entry> backups = catalog.listWithoutLog();
             Optional<LogMark> restorable = catalog.restorable(timeline.id(), backups);
             LogMark reached = check.forLag(timeline, restorable);
-            lag.reach(reached);
+            lag.reach(timeline.id(), reached);
             boolean needed = host.cluster().isLeader() || reached.index() < state.lastIndex();
             if (needed && restorable.isPresent() && !check.isInDoubt(timeline, backups)) {
                 Found found = check.find(timeline.id(), backups, state::end).orElse(null);
@@ -168,7 +168,7 @@ final class LogArchiver {
             long index = Math.min(applied.index(), source.reader().durableIndex());
             Slice last = check.read(index, index).orElse(null);
             if (needsBackup() && (last == null || !check.hasWrite(0, index))) {
-                lag.reach(new LogMark(last == null ? 0 : index, applied.revision(), applied.millis()));
+                lag.reach(timeline.id(), new LogMark(last == null ? 0 : index, applied.revision(), applied.millis()));
                 return false;
             }
             Position position = last == null
@@ -227,8 +227,12 @@ final class LogArchiver {
         }
         if (state.uploaded(
                 from, new End(from.timeline(), last, segment.link(last).hash(), segment.lastMark()))) {
-            lag.reach(new LogMark(
-                    last, segment.lastMark().revision(), segment.lastMark().millis()));
+            lag.reach(
+                    from.timeline(),
+                    new LogMark(
+                            last,
+                            segment.lastMark().revision(),
+                            segment.lastMark().millis()));
         }
     }
 

@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  * The timeline of a member's log, in the file {@code member/history}. The file also has the cluster ID and the member's
  * place, so that a copy of the data directory with other settings does not keep the timeline.
  *
- * <p>All methods block, and throw {@link UncheckedIOException}. Thread-safe.
+ * <p>All methods but {@link #get} block, and throw {@link UncheckedIOException}. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class TimelineFile {
     private final @Nullable Path file;
-    private Stored stored = new Stored(Ancestry.NONE, 0, "");
+    private volatile Stored stored = new Stored(Ancestry.NONE, 0, "");
 
     private record Stored(TimelineState state, long clusterId, String place) {}
 
@@ -54,7 +54,7 @@ public final class TimelineFile {
         }
     }
 
-    public synchronized TimelineState get() {
+    public TimelineState get() {
         return stored.state;
     }
 
