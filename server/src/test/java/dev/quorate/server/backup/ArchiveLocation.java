@@ -32,6 +32,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -81,8 +82,8 @@ final class ArchiveLocation {
     final @Nullable Path folder;
     Fault fault = Fault.NONE;
     int capacity; // objects, while it is full
-    boolean wasFull;
-    boolean wasDamaged;
+    private final List<Stored> lost = new ArrayList<>();
+    private boolean failsAgain; // the next request, which may ask for the outcome of a failed upload
     private final ArchiveModel world;
     private final MemoryBucket bucket;
     private final List<Late> late = new ArrayList<>();
@@ -142,7 +143,6 @@ final class ArchiveLocation {
             List<String> names = List.of(all.get(0).name(), all.get(0).backup());
             archived.addAll(names);
             damaged.addAll(names);
-            wasDamaged = true;
             world.events.add("archived");
         }
     }
@@ -175,7 +175,7 @@ final class ArchiveLocation {
                 case "delete" -> delete(member, (String) arguments[0]);
                 case "requireSpace" -> {
                     if (fault == Fault.FULL && stored.size() >= capacity) {
-                        wasFull = true;
+                        member.lackedSpace = true;
                         throw new FullException("not enough space");
                     }
                 }
@@ -213,7 +213,8 @@ final class ArchiveLocation {
             throw new Turns.Killed();
         } else if (fault == Fault.DOWN
                 || (upload && fault == Fault.READ_ONLY)
-                || (fault == Fault.FLAKY && world.oneIn(upload ? 8 : 25))) {
+                || (fault == Fault.FLAKY && (failsAgain || world.oneIn(upload ? 8 : 25)))) {
+            failsAgain = false;
             throw folder == null && fault != Fault.READ_ONLY
                     ? new ObjectStore.TransientException("the service is unavailable")
                     : new IOException("the location is unavailable");
@@ -245,7 +246,8 @@ final class ArchiveLocation {
                 request(member, true);
             });
             note(name, log, read(name));
-            if (fault == Fault.FLAKY && world.oneIn(10)) {
+            if (fault == Fault.FLAKY && world.oneIn(name.endsWith(".record") ? 2 : 10)) {
+                failsAgain = world.oneIn(2);
                 throw new IOException("cannot sync the folder");
             }
             return name;
@@ -343,7 +345,6 @@ final class ArchiveLocation {
         String name = names.get(names.size() - 1 - world.random.nextInt(Math.min(names.size(), 6)));
         byte[] bytes = read(name);
         int at = world.random.nextInt(1 << 20) % Math.max(1, bytes.length);
-        wasDamaged = true;
         if (world.oneIn(3) || bytes.length == 0) {
             remove(name);
             return;
@@ -355,9 +356,39 @@ final class ArchiveLocation {
 
     void remove(String name) throws IOException {
         write(name, null);
-        stored.remove(name);
-        wasDamaged = true;
+        lost.add(Objects.requireNonNull(stored.remove(name)));
         world.rules.objectLost();
+    }
+
+    /** Returns whether a corrupt object is still present, or an object that needs a lost one. */
+    boolean isDamaged() {
+        return damaged.stream().anyMatch(stored::containsKey) || lost.stream().anyMatch(this::isMissed);
+    }
+
+    private boolean isMissed(Stored object) {
+        if (stored.containsKey(object.name())) {
+            return false;
+        } else if (object.isSegment()) {
+            return backups().stream()
+                    .anyMatch(backup -> backup.history() == object.history() && backup.last() < object.last());
+        }
+        return stored.containsKey(object.backup())
+                || stored.containsKey(BackupName.recordOf(object.name()))
+                || stored.values().stream().anyMatch(other -> other.log() == object.log() && isOrphan(other));
+    }
+
+    private boolean isOrphan(Stored object) {
+        return object.history() != 0
+                && backups().stream()
+                        .noneMatch(backup -> backup.history() == object.history()
+                                && (!object.isSegment() || backup.last() < object.last()));
+    }
+
+    /** Returns whether an object of a timeline is present that arrived after its upload had ended. */
+    boolean hasLatecomer(LongPredicate history) {
+        return latecomers.stream()
+                .map(stored::get)
+                .anyMatch(object -> object != null && history.test(object.history()));
     }
 
     byte[] read(String name) throws IOException {

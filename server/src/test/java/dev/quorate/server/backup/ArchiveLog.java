@@ -31,6 +31,7 @@ import dev.quorate.schema.RevisionKeys;
 import dev.quorate.server.app.LogReplay;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -46,6 +47,7 @@ final class ArchiveLog {
 
     final NavigableMap<Long, State> states = new TreeMap<>(); // by index
     final Map<ArchiveLog, Long> ancestors = new HashMap<>(); // with the last index that this log has of each
+    final Set<ArchiveLog> originals = new HashSet<>(); // the ancestors that it has left as a copy of all volumes
     long term;
     int site; // decides the peer URLs
     private final ArchiveModel world;
@@ -85,12 +87,23 @@ final class ArchiveLog {
     void descendFrom(ArchiveLog parent, long fork) {
         ancestors.putAll(parent.ancestors);
         ancestors.put(parent, fork);
+        originals.addAll(parent.originals);
         site = parent.site;
+    }
+
+    /** Returns whether this log has the same entry at an index as another one, as a copy has up to its fork. */
+    boolean shares(ArchiveLog other, long index) {
+        return other == this || (states.containsKey(index) && at(index).equals(other.states.get(index)));
     }
 
     /** Returns whether this log has the effect of an entry of a log. */
     boolean has(ArchiveLog other, long index) {
         return other == this || ancestors.getOrDefault(other, -1L) >= index;
+    }
+
+    /** Returns whether this log has taken the place of another one. A copy is only a rival of its original. */
+    boolean succeeds(ArchiveLog other) {
+        return ancestors.containsKey(other) && !originals.contains(other);
     }
 
     long lastIndex() {

@@ -54,6 +54,9 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
     long deposedUntil; // it still acts as the leader
     long leaderSince;
     long clockErrorMillis;
+    long fastestClockMillis; // the highest error that a running task may have read
+    boolean hasLed; // a running task, or the next tick, may be that of a leader
+    boolean lackedSpace; // a running task may have found the location full
     private final ArchiveModel world;
     private @Nullable Handler handler;
 
@@ -62,6 +65,9 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
         final ArchiveLog log;
         final List<ArchiveMember> members = new ArrayList<>();
         int leader;
+        long misledMillis; // when the names in a location last promised more than this log can restore
+        long restorable; // the last index that the locations have
+        long progressMillis; // when that index last changed
 
         Cluster(ArchiveLog log) {
             this.log = log;
@@ -104,6 +110,22 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
 
     boolean isConnected() {
         return !killed && world.nowMillis >= cutOffUntil;
+    }
+
+    /** Called when no task runs, so that none acts on an earlier observation. */
+    void idle() {
+        fastestClockMillis = clockErrorMillis;
+        hasLed = isLeader();
+        lackedSpace = false;
+    }
+
+    void tick() {
+        fastestClockMillis = Math.max(fastestClockMillis, clockErrorMillis);
+        hasLed |= isLeader();
+        if (hasLed) {
+            world.clocks.used(clockErrorMillis, world.nowMillis);
+        }
+        schedule.tick();
     }
 
     /** Applies the committed entries. Its disk may lag behind. */

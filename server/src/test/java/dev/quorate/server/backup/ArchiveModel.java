@@ -2,6 +2,7 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.memory.MapStorageEngine;
@@ -15,6 +16,7 @@ import dev.quorate.server.backup.ArchiveLocation.Fault;
 import dev.quorate.server.backup.ArchiveLocation.Stored;
 import dev.quorate.server.backup.ArchiveMember.Cluster;
 import dev.quorate.server.backup.ArchiveRestores.Restored;
+import dev.quorate.server.backup.ArchiveRules.Check;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.Environment;
@@ -42,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  * Clusters with real stores that archive their log in a bucket, a shared folder, or a folder for each member. A step is
  * one second. It draws faults of the location, the WAL, the disk and the clocks, leader changes, new keys, recoveries,
  * restores, moves and failbacks, rollbacks of all volumes, and clones. It begins with a healthy phase, and ends with a
- * fault that lasts for minutes. Each seed leaves some kinds of faults out, since they excuse others.
- * {@link ArchiveRules} checks what the members do, and {@link ArchiveRestores} what an operator gets back.
+ * fault that lasts for minutes. Each seed leaves some kinds of faults out, since they hide others. {@link ArchiveRules}
+ * checks what the members do, and {@link ArchiveRestores} what an operator gets back.
  */
 final class ArchiveModel {
     static final int SECONDS = 240;
@@ -61,6 +63,8 @@ final class ArchiveModel {
     final Path work;
     final Turns turns = new Turns();
     final ArchiveRules rules = new ArchiveRules(this);
+    final ArchiveClocks clocks = new ArchiveClocks();
+    final Tally<Check> tally = new Tally<>(Check.class);
     final Set<String> events = new TreeSet<>();
     final List<ArchiveLocation> locations = new ArrayList<>();
     final List<Lineage.Fork> skipped = new ArrayList<>(); // revisions
@@ -71,7 +75,7 @@ final class ArchiveModel {
     final boolean wrongClocks;
     long nowMillis;
     boolean ambiguous; // whether the last history need not continue all others
-    long slowestClockMillis;
+    long idleMillis; // when no task was last running
     int key; // encrypts from now on; 0 for none
     int oldestKey = 1; // that members have
     private final long seed;
@@ -158,6 +162,9 @@ final class ArchiveModel {
             ArchiveLog log = new ArchiveLog(this, new MapStorageEngine(Buckets.ALL), firstEntry(), 0);
             start(new Cluster(log), Ancestry.NONE);
             stayHealthy(seconds / 4);
+            if (seconds == SECONDS) {
+                changeLeaders(Fault.NONE, PROGRESS_SECONDS);
+            }
             for (int second = 0; second < seconds; second++) {
                 disturbLocation(locations.get(random.nextInt(locations.size())));
                 disturbMember(running.get(random.nextInt(running.size())));
@@ -200,10 +207,15 @@ final class ArchiveModel {
         for (Cluster cluster : running) {
             for (ArchiveMember member : cluster.members) {
                 member.applyCommitted();
-                member.schedule.tick();
+                member.tick();
             }
         }
         turns.runDue(nowMillis);
+        if (turns.isIdle()) {
+            idleMillis = nowMillis;
+            running.forEach(cluster -> cluster.members.forEach(ArchiveMember::idle));
+        }
+        running.forEach(rules::observe);
         running.forEach(cluster -> rules.checkGauge(cluster.leader()));
         rules.checkAlarm(running.get(0));
         require(true, "", "");
@@ -236,16 +248,19 @@ final class ArchiveModel {
     // ---------------------------------------------------------------- faults
 
     private void lastingFault() throws IOException {
-        switch (random.nextInt(6)) {
+        running.get(0).members.forEach(this::setClock);
+        switch (random.nextInt(7)) {
             case 0 ->
-                changeLeaders(List.of(Fault.NONE, Fault.NONE, Fault.READ_ONLY, Fault.UPLOADS_HANG)
-                        .get(random.nextInt(4)));
+                changeLeaders(
+                        List.of(Fault.NONE, Fault.READ_ONLY, Fault.UPLOADS_HANG).get(random.nextInt(3)),
+                        ArchiveRules.ALARM_SECONDS + 60);
             case 1 ->
                 restartAll(
                         List.of(Fault.READ_ONLY, Fault.UPLOADS_HANG, Fault.DOWN).get(random.nextInt(3)));
             case 2 -> loseObjects();
             case 3 -> restoreRepeatedly();
             case 4 -> moveAndFailBack();
+            case 5 -> failUnderOneLeader(oneIn(2) ? Fault.READ_ONLY : Fault.UPLOADS_HANG);
             default -> loseAgainDuringTheFirstBackup();
         }
     }
@@ -254,15 +269,31 @@ final class ArchiveModel {
         locations.forEach(location -> location.fault = fault);
     }
 
-    private void changeLeaders(Fault fault) throws IOException {
+    /** All volumes may have been rolled back just before, so that the location has later entries than the leader. */
+    private void failUnderOneLeader(Fault fault) throws IOException {
+        if (saved != null) {
+            copy(saved, true);
+        }
+        for (int second = 0; second < PROGRESS_SECONDS; second++) {
+            step(true);
+        }
+        setFault(fault);
+        setClock(leader());
+        for (int second = 0; second < ArchiveRules.ALARM_SECONDS + 60; second++) {
+            step(second < 10);
+        }
+    }
+
+    private void changeLeaders(Fault fault, int seconds) throws IOException {
         setFault(fault);
         Cluster cluster = running.get(0);
-        for (int second = 0; second < ArchiveRules.ALARM_SECONDS + 30; second++) {
+        for (int second = 0; second < seconds; second++) {
             if (second % 3 == 0) {
                 elect(cluster, (cluster.leader + 1) % 3);
             }
             step(true);
-            if (fault == Fault.NONE && locations.size() == 1 && !locations.get(0).wasDamaged && !rules.hasCopies()) {
+            if (tally.applies(
+                    Check.AT_ONCE, fault == Fault.NONE && locations.size() == 1 && !rules.hasRival(leader()))) {
                 require(
                         rules.lagSeconds(cluster) <= 2 * LOG_INTERVAL.toSeconds() + 2,
                         ArchiveRules.AT_ONCE,
@@ -392,12 +423,13 @@ final class ArchiveModel {
             }
             case 6, 7, 8 -> member.dropped = Math.max(member.dropped, member.durable - random.nextInt(20));
             case 9, 10 -> leader.slowDiskUntil = soon();
-            case 11, 12 -> {
-                member.clockErrorMillis = wrongClocks ? (random.nextInt(5) - 2) * (oneIn(2) ? 10_000L : 7_200_000) : 0;
-                slowestClockMillis = Math.min(slowestClockMillis, member.clockErrorMillis);
-            }
+            case 11, 12 -> setClock(member);
             default -> {}
         }
+    }
+
+    private void setClock(ArchiveMember member) {
+        member.clockErrorMillis = wrongClocks ? (random.nextInt(5) - 2) * (oneIn(2) ? 10_000L : 7_200_000) : 0;
     }
 
     /** A cluster that loses the id of its history makes the seeds wait, which {@link BackupModel} covers. */
@@ -443,16 +475,19 @@ final class ArchiveModel {
                             .map(member -> new Volume(member.id, member.history.get(), member.dropped))
                             .toList());
         } else if (saved != null && dice < 8 && running.size() == 1) {
-            boolean rollback = oneIn(2);
-            if (rollback) {
-                stop(production);
-            }
-            startCopy(saved);
-            ambiguous |= !rollback || disasters || events.contains("rolled back");
-            events.add(rollback ? "rolled back" : "cloned");
+            copy(saved, oneIn(2));
         } else if (dice < 12 && running.size() > 1) {
             stop(running.get(1));
         }
+    }
+
+    private void copy(Volumes volumes, boolean rollback) {
+        if (rollback) {
+            stop(running.get(0));
+        }
+        startCopy(volumes);
+        ambiguous |= !rollback || disasters || events.contains("rolled back");
+        events.add(rollback ? "rolled back" : "cloned");
     }
 
     private void stop(Cluster cluster) {
@@ -473,6 +508,8 @@ final class ArchiveModel {
         Cluster copy = new Cluster(new ArchiveLog(this, state.rows(), state.entry(), 0));
         copy.log.states.putAll(volumes.log.states.headMap(volumes.index, true));
         copy.log.descendFrom(volumes.log, volumes.index);
+        copy.log.originals.add(volumes.log);
+        copy.misledMillis = nowMillis;
         for (Volume volume : volumes.members) {
             new ArchiveMember(this, copy, copy.members.size(), volume.id, volume.history, volume.dropped);
             rules.shared(Timelines.idOf(volume.history));
@@ -532,7 +569,7 @@ final class ArchiveModel {
         while (!location.deliver() || !turns.isIdle() || nowMillis < leader.leaderSince + 2000) {
             step(true);
         }
-        if (location.wasDamaged || rules.hasCopies()) { // the leader checks the chain with each full backup
+        if (location.isDamaged() || rules.hasRival(leader)) { // the leader checks the chain with each full backup
             passInterval();
         }
         long backups = rules.backupsWritten;

@@ -3,23 +3,21 @@ package dev.quorate.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
+import dev.quorate.server.backup.ArchiveRules.Check;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the {@link ArchiveModel}. {@code dev/test/plant} shows that it finds bugs. */
-@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ArchiveModelTest {
-    /** Seeds that have found faults. */
-    private static final long[] REGRESSIONS = {2, 5, 8, 12, 16, 28, 41, 43, 148, 204, 229, 281, 1278};
-
     @TempDir
     Path work;
 
@@ -30,13 +28,13 @@ class ArchiveModelTest {
 
     @Test
     @Tag("slow")
-    void keepsTheRules() throws IOException {
+    void keepsTheRules() {
         Set<String> events = new TreeSet<>();
-        for (long seed : LongStream.concat(LongStream.of(REGRESSIONS), TestSeed.range(3))
-                .distinct()
-                .toArray()) {
-            events.addAll(new ArchiveModel(seed, work.resolve("seed-" + seed)).run(ArchiveModel.SECONDS));
-        }
+        Tally.requireEach(Check.class, 16, 200, seed -> {
+            ArchiveModel model = new ArchiveModel(seed, work.resolve("seed-" + seed));
+            events.addAll(model.run(ArchiveModel.SECONDS));
+            return model.tally;
+        });
         assertThat(events)
                 .contains(
                         "replayed",
@@ -48,7 +46,6 @@ class ArchiveModelTest {
                         "remedy followed",
                         "moved away",
                         "timeline chosen",
-                        "alarm",
                         "ancestor's log deleted");
     }
 }

@@ -13,6 +13,7 @@ import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.LogReplay;
 import dev.quorate.server.backup.ArchiveLocation.Stored;
+import dev.quorate.server.backup.ArchiveRules.Check;
 import dev.quorate.server.backup.BackupTimelines.Span;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.SegmentName;
@@ -91,7 +92,8 @@ final class ArchiveRestores {
 
         long revision = between(span.first().revision(), span.last().revision());
         boolean sound =
-                !location.wasDamaged && !world.rules.isShared(span.timeline().value());
+                !location.isDamaged() && !world.rules.isMixed(span.timeline().value());
+        world.tally.countIf(Check.SPAN, sound);
         try {
             fetchRevision(location, span.timeline().value(), revision);
         } catch (SnapshotException e) {
@@ -110,9 +112,11 @@ final class ArchiveRestores {
     void checkLatestWrite(ArchiveMember leader) throws IOException {
         ArchiveLocation location = leader.location;
         boolean plain = world.locations.size() == 1
-                && !location.wasDamaged
-                && location.latecomers.isEmpty()
-                && !world.ambiguous;
+                && !location.isDamaged()
+                && !location.hasLatecomer(id -> id != Timelines.idOf(leader.history.get()))
+                && (!world.ambiguous
+                        || location.stored.values().stream().allMatch(object -> object.log() == leader.cluster.log));
+        world.tally.countIf(Check.LATEST_WRITE, plain);
         try {
             Restored last = fetch(
                     location, any -> any.latest(plain ? null : new TimelineId(Timelines.idOf(leader.history.get()))));
@@ -121,7 +125,7 @@ final class ArchiveRestores {
                     ArchiveRules.PROGRESS,
                     last.index);
         } catch (SnapshotException e) {
-            world.require(location.wasDamaged, ArchiveRules.PROGRESS, FailureText.of(e));
+            world.require(location.isDamaged(), ArchiveRules.PROGRESS, FailureText.of(e));
         }
     }
 
@@ -138,7 +142,7 @@ final class ArchiveRestores {
             Matcher history = HISTORY.matcher(error);
             if (revision.find()) {
                 long id = Long.parseUnsignedLong(revision.group(1), 16);
-                world.require(depth == 0 || location.wasDamaged || world.rules.isShared(id), REMEDY, error);
+                world.require(depth == 0 || location.isDamaged() || world.rules.isMixed(id), REMEDY, error);
                 follow(location, () -> fetchRevision(location, id, Long.parseLong(revision.group(2))), depth + 1);
                 world.events.add("remedy followed");
             } else if (history.find()) {
@@ -282,10 +286,12 @@ final class ArchiveRestores {
                 restored != null
                         ? new TimelineId(restored.id).equals(next.chosen())
                         : moves > movedBefore // a dropped WAL, or a folder on each machine, leaves gaps too
-                                || world.locations.stream().anyMatch(location -> location.wasDamaged)
-                                || world.rules.hasCopies(),
+                                || world.locations.stream().anyMatch(ArchiveLocation::isDamaged)
+                                || world.rules.isMixed(
+                                        Objects.requireNonNull(next.chosen()).value()),
                 REMEDY,
                 setting);
+        world.tally.countIf(Check.CHOSEN_TIMELINE, restored != null);
         leftOver = world.oneIn(3) ? next : TimelineSelection.NONE;
         world.events.add("timeline chosen");
         return restored;
@@ -352,11 +358,14 @@ final class ArchiveRestores {
                 for (Stored segment : reach > 0 ? location.segments(restored.id) : List.<Stored>of()) {
                     reach = Math.max(reach, segment.last()); // also after a gap
                 }
-                world.require(reach <= restored.index || world.rules.isShared(restored.id), OLDER, backup);
-            } else if (!world.rules.hasCopies() && reach > 0) {
-                boolean onlyClocksTell = world.wrongClocks && backup.log().site != restored.log.site;
+                if (world.tally.applies(Check.LATEST_OF_TIMELINE, !world.rules.isMixed(restored.id))) {
+                    world.require(reach <= restored.index, OLDER, backup);
+                }
+            } else if (reach > 0 && areDistinct(backup, restored)) {
                 world.require(backup.log() != restored.log || reach <= restored.index, OLDER, backup);
-                world.require(!isLater(backup, restored) || onlyClocksTell, HIDDEN, backup);
+                if (world.tally.applies(Check.HIDDEN_BACKUP, !mayLookEarlier(backup, restored))) {
+                    world.require(!isLater(backup, restored), HIDDEN, backup);
+                }
             }
         }
     }
@@ -364,15 +373,33 @@ final class ArchiveRestores {
     /** Segments count too, if they have a write of a client. */
     private void checkSuccessors(ArchiveLocation location, Restored restored, TimelineSelection selection) {
         for (Stored object : location.stored.values()) {
-            if (object.isSegment()
-                    && !isExcluded(object, selection)
-                    && isLater(object, restored)
-                    && !world.rules.hasCopies()
-                    && !world.wrongClocks) {
+            boolean other = object.isSegment() && object.log() != restored.log && !isExcluded(object, selection);
+            if (world.tally.applies(
+                    Check.HIDDEN_SEGMENT,
+                    other && areDistinct(object, restored) && !mayLookEarlier(object, restored))) {
                 ArchiveLog.State write = object.log().firstWriteAfter(object.first() - 1);
-                world.require(write == null || write.entry().index() > object.last(), HIDDEN, object.name());
+                world.require(
+                        !isLater(object, restored)
+                                || write == null
+                                || write.entry().index() > object.last(),
+                        HIDDEN,
+                        object.name());
             }
         }
+    }
+
+    /** Returns whether each of the two timelines stands for one log. */
+    private boolean areDistinct(Stored object, Restored restored) {
+        return !world.rules.isMixed(object.history()) && !world.rules.isMixed(restored.id);
+    }
+
+    /** Only clocks order the timelines of two sites. */
+    private boolean mayLookEarlier(Stored object, Restored restored) {
+        return object.log().site != restored.log.site && skewSince(restored) > 0;
+    }
+
+    private long skewSince(Restored restored) {
+        return world.clocks.skewSince(restored.log.at(restored.index).sentMillis());
     }
 
     private static boolean isExcluded(Stored object, TimelineSelection selection) {
@@ -380,15 +407,22 @@ final class ArchiveRestores {
     }
 
     private static boolean isLater(Stored backup, Restored restored) {
-        return backup.log().ancestors.containsKey(restored.log);
+        return backup.log().succeeds(restored.log);
     }
 
     private void checkTime(ArchiveLocation location, long millis, Restored restored) {
-        long sent = BackupModel.START + restored.log.at(restored.index).sentMillis();
-        world.require(sent + world.slowestClockMillis <= millis || world.rules.hasCopies(), EARLY, restored.index);
-        if (world.wrongClocks || world.rules.hasCopies() || location.wasDamaged) {
+        if (!world.tally.applies(Check.NO_LATER_WRITE, !world.rules.isMixed(restored.id))) {
             return;
         }
+        long sent = restored.log.at(restored.index).sentMillis();
+        world.require(BackupModel.START + sent + world.clocks.slowestSince(sent) <= millis, EARLY, restored.index);
+        if (world.tally.applies(Check.TIME, !location.isDamaged())) {
+            world.tally.countIf(Check.TIME_WITH_SKEW, skewSince(restored) > 0);
+            checkHasWritesUpTo(location, millis - skewSince(restored), restored);
+        }
+    }
+
+    private void checkHasWritesUpTo(ArchiveLocation location, long millis, Restored restored) {
         for (Stored backup : location.backups()) {
             world.require(world.rules.succeededMillis(restored.log, backup.log()) > millis, OLDER, backup);
         }
