@@ -112,6 +112,8 @@ final class BackupCommands {
             out.text("lastTime", time(span.last().millis()));
             out.number("firstRevision", span.first().revision());
             out.number("lastRevision", span.last().revision());
+            out.number("firstIndex", span.first().index());
+            out.number("lastIndex", span.last().index());
             out.number("backups", span.backups());
             out.name("segments").literal(Integer.toString(span.segments())).close("}");
         }

@@ -83,6 +83,12 @@ class BackupCommandsTest {
                         .contains("\"lastRevision\":" + revision + ","));
     }
 
+    @Test
+    void listsTheRaftIndexesOfASpan() {
+        assertThat(run(shared, "backup list DIR/backups -w json", false).out())
+                .containsPattern("\"firstIndex\":[1-9]\\d*,\"lastIndex\":[1-9]");
+    }
+
     @BeforeEach
     void copy() throws IOException {
         for (Path path : files(shared.resolve("backups"), ".*")) {

@@ -11,21 +11,19 @@ import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What must hold once the faults have ended. The clients keep writing meanwhile. */
 final class CalmChecks {
     private final Cluster cluster;
     private final History history;
-    private final Set<Long> gaps = new TreeSet<>(); // the first revision after each gap in the archive
 
     CalmChecks(Cluster cluster, History history) {
         this.cluster = cluster;
@@ -101,17 +99,30 @@ final class CalmChecks {
     /** A restore may fail until the first full backup, and between a reported gap and the next one. */
     private boolean awaitsFullBackup(String error) throws IOException {
         return cluster.logged("saved a backup").size() < 2
-                || reportedGaps().stream().anyMatch(index -> error.contains("lacks the entry " + index + "."));
+                || gapWarnings().stream()
+                        .anyMatch(warning -> error.contains("lacks the entry " + warning.index() + "."));
     }
 
-    /** Returns the first missing index of each gap of which a member has warned. */
-    private Set<String> reportedGaps() throws IOException {
+    /** A leader's warning that the entries from an index up to the next full backup cannot be restored. */
+    record GapWarning(long index, Instant time) {
+        static GapWarning parse(String line) {
+            JsonObject json = JsonParser.parseString(line).getAsJsonObject();
+            return new GapWarning(
+                    json.get("index").getAsLong(), Instant.parse(json.get("ts").getAsString()));
+        }
+
+        /** An upload that was in flight during the warning may have stored the first of these entries after all. */
+        boolean covers(JsonObject before, JsonObject after) {
+            return index <= number(after, "firstIndex")
+                    && (index > number(before, "lastIndex")
+                            || time.isAfter(Instant.parse(before.get("lastTime").getAsString())));
+        }
+    }
+
+    private List<GapWarning> gapWarnings() throws IOException {
         return cluster.logged("no longer has entries that are not archived").stream()
-                .map(line -> JsonParser.parseString(line)
-                        .getAsJsonObject()
-                        .get("index")
-                        .getAsString())
-                .collect(Collectors.toSet());
+                .map(GapWarning::parse)
+                .toList();
     }
 
     /** A leader that lacks unarchived entries may leave a gap between two full backups, but must say so. */
@@ -129,12 +140,20 @@ final class CalmChecks {
                                 .reduce((earlier, later) -> later)
                                 .filter(last -> number(last, "segments") > 0)
                                 .isPresent());
-        spans(list)
+        requireWarningForEachGap(list, gapWarnings());
+    }
+
+    static void requireWarningForEachGap(JsonObject list, List<GapWarning> warnings) {
+        List<JsonObject> spans = spans(list)
                 .dropWhile(span -> number(span, "segments") == 0) // retention deletes the segments before their backup
-                .skip(1)
-                .forEach(span -> gaps.add(number(span, "firstRevision")));
-        if (gaps.size() > reportedGaps().size()) {
-            throw new AssertionError("the archive has no silent gap: it has gaps before the revisions " + gaps);
+                .toList();
+        for (int i = 1; i < spans.size(); i++) {
+            JsonObject before = spans.get(i - 1);
+            JsonObject after = spans.get(i);
+            if (warnings.stream().noneMatch(warning -> warning.covers(before, after))) {
+                throw new AssertionError("the archive has no silent gap: it has one between " + before + " and " + after
+                        + ", but only the warnings " + warnings);
+            }
         }
     }
 
