@@ -25,7 +25,8 @@ final class Agreement {
     static final String SETTING = "quorate_setting_info";
     static final String CHOOSE =
             "stop the clients' writes, do not reconnect separate sides, and delete nothing: each side may have writes that the other"
-                    + " lacks. Save a snapshot of each, and choose one as docs/operators/troubleshooting.md#members-disagree describes";
+                    + " lacks. Save a snapshot of each (of an outvoted member, an export), and choose one as"
+                    + " docs/operators/troubleshooting.md#members-disagree describes";
 
     private static final String SAME =
             "give all members the same value, restarting one at a time. For a limit or a retention, choose the largest";

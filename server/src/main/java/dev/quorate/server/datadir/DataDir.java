@@ -43,7 +43,7 @@ import org.slf4j.Logger;
  * DATA/member/store-NAME/   the store of another engine
  * DATA/member/key-index     the saved key index of a large store
  * DATA/member/history       the timeline of the log
- * DATA/member/differences   the peers that have written other rows than this member, if any
+ * DATA/member/differences   differences from peers, verdicts, and the sender of the last snapshot, if any
  * DATA/member/had-log       empty; shows that a member has run with a log, wherever that is
  * DATA/member/split-brain   empty; the member does not start, see {@code LostDataGuard}
  * DATA/member/LOCK          locked while a process runs on it

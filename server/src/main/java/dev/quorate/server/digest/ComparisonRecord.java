@@ -35,6 +35,12 @@ public final class ComparisonRecord {
         return ruling != null && ruling.stands();
     }
 
+    /** Returns whether an operator has lifted the latest verdict on a member. */
+    public boolean isLifted(long member) {
+        Ruling ruling = rulings.get(member);
+        return ruling != null && ruling.lifted();
+    }
+
     /** Returns the member whose data this record lies with; 0 if that is not known. */
     public long owner() {
         return owner;
@@ -45,9 +51,14 @@ public final class ComparisonRecord {
         return rulings.keySet().stream().filter(this::isOutvoted).toList();
     }
 
-    /** Takes over the verdicts of another record. */
+    /**
+     * Takes over the verdicts of another record. For its peers, the verdict on the owner ends with its removal. Its
+     * data is then still wrong, so that end is not taken over.
+     */
     public void learn(ComparisonRecord other) {
-        other.rulings.values().forEach(this::learn);
+        other.rulings.values().stream()
+                .filter(one -> one.stands() || one.lifted() || one.member() != owner || !isOutvoted(owner))
+                .forEach(this::learn);
     }
 
     void learn(Ruling ruling) {

@@ -56,6 +56,19 @@ public final class Quarantine implements SnapshotGuard {
     }
 
     /**
+     * Returns whether this outvoted member may hand its leadership to a peer. A peer outside the majority must not have
+     * written the same rows. It must also know the verdict, since only then does a copy get a verdict of its own.
+     */
+    public boolean mayTakeOver(long peer) {
+        boolean informed = keeper.isInformed(peer);
+        ComparisonRecord record = keeper.current();
+        boolean agrees = !record.rulings.containsKey(peer) // otherwise it is outvoted, or has new data
+                && record.differences.values().stream()
+                        .anyMatch(one -> one.agreeing().contains(peer));
+        return !record.isOutvoted(peer) && (isOutvotedBy(peer) || (informed && !agrees));
+    }
+
+    /**
      * Returns whether this member is outvoted, and no other. Several verdicts must not take a cluster out of service.
      */
     public boolean isOutvotedAlone() {

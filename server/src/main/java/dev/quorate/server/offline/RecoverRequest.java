@@ -68,6 +68,9 @@ public final class RecoverRequest {
                     + ": correct --data-dir, or " + GUIDE);
         }
         if (!running) {
+            if (copies.isEmpty()) { // otherwise the instance chooses among them
+                VerdictLift.requireNoVerdict(DataDir.member(data));
+            }
             copies.forEach(
                     copy -> output.accept("Old data was set aside in " + copy + ", and has " + describeCopy(copy)));
             output.accept("The instance is stopped, and has " + describeLog(!copies.isEmpty())

@@ -4,6 +4,7 @@ package dev.quorate.server.offline;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.DifferencesFile;
 import dev.quorate.server.digest.ComparisonRecord;
+import dev.quorate.server.digest.Quarantine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apiguardian.api.API;
@@ -14,7 +15,7 @@ public final class VerdictLift {
     private VerdictLift() {}
 
     /**
-     * Records that the verdict on a member is lifted.
+     * Records that the verdict on a member is lifted. Repeating that changes nothing.
      *
      * @param data the data directory of any member that knows the verdict, or a copy that the autopilot has set aside
      * @throws IllegalArgumentException if no such verdict stands there
@@ -26,7 +27,7 @@ public final class VerdictLift {
         }
         DifferencesFile file = new DifferencesFile(folder);
         ComparisonRecord known = ComparisonRecord.decode(file.read().concat(file.readLifts()));
-        if (!known.isOutvoted(member)) {
+        if (!known.isOutvoted(member) && !known.isLifted(member)) {
             throw new IllegalArgumentException(
                     "nothing was changed, since no verdict on member " + Long.toHexString(member) + " stands in " + data
                             + (known.outvoted().isEmpty()
@@ -39,5 +40,13 @@ public final class VerdictLift {
         Ownership owner = Ownership.ofFolder(folder).require();
         file.writeLifts(known.lifting(member));
         owner.keep();
+    }
+
+    /** Throws an {@link IllegalArgumentException} if a verdict stands on the data in a directory {@code member}. */
+    static void requireNoVerdict(Path folder) {
+        ComparisonRecord known = ComparisonRecord.decode(new DifferencesFile(folder).readForRecovery());
+        if (known.isOutvoted(known.owner())) {
+            throw new IllegalArgumentException("nothing was changed, since " + Quarantine.noSurvivor(known.owner()));
+        }
     }
 }

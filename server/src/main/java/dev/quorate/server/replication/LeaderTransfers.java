@@ -80,7 +80,7 @@ public final class LeaderTransfers {
                 .thenCompose(members -> members.stream()
                         .filter(one -> !one.learner() && one.active() && one.matchIndex() >= committed)
                         .map(MemberProgress::memberId)
-                        .filter(id -> !quarantine.isOutvoted(id) && connections.isConnected(id))
+                        .filter(id -> quarantine.mayTakeOver(id) && connections.isConnected(id))
                         .max(Comparator.comparing(quarantine::isOutvotedBy))
                         .map(this::transfer)
                         .orElseGet(() -> CompletableFuture.completedFuture(null)))

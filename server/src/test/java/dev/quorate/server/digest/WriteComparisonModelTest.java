@@ -263,6 +263,30 @@ class WriteComparisonModelTest {
     }
 
     @Test
+    void aPeerThatWasAwayTakesOverOnlyOnceItIsKnownToBeNoCopy() {
+        for (long sender : List.of(1L, 3L)) {
+            nodes.clear();
+            List<Node> all = LongStream.rangeClosed(1, 5)
+                    .mapToObj(id -> new Node(id, id == 2, 0))
+                    .toList();
+            all.forEach(node -> nodes.put(node.id, node));
+            victim = 1;
+            wrongIndex = 3;
+            settle();
+            all.forEach(node -> node.applyUpTo(4));
+            settle();
+            Quarantine odd = all.get(0).comparison.quarantine();
+            assertThat(nodes.keySet()).filteredOn(odd::mayTakeOver).containsExactly(3L, 4L, 5L);
+
+            Node returned = new Node(2, false, 0);
+            returned.install(sender, 5);
+            nodes.put(2L, returned);
+            settle();
+            assertThat(odd.mayTakeOver(2)).isEqualTo(sender != victim);
+        }
+    }
+
+    @Test
     void noSnapshotOfAnOutvotedMemberIsAcceptedAndAnEarlierCopySharesItsVerdict() {
         found(0, false);
         List<Node> all = LongStream.rangeClosed(1, 5)

@@ -38,9 +38,11 @@ class OutvotedMemberTest extends EmbeddedNodes {
             }
             succeeds(
                     node.url,
-                    "snapshot restore " + file + " --name " + node.name + dataDir(node) + " --initial-cluster "
-                            + initialCluster() + " --initial-advertise-peer-urls " + node.peerUrl);
+                    "snapshot restore " + file + " --storage bbolt --name " + node.name + dataDir(node)
+                            + " --initial-cluster " + initialCluster() + " --initial-advertise-peer-urls "
+                            + node.peerUrl);
             node.settings.put("autopilot", String.valueOf(autopilot));
+            node.settings.put("storage", "bbolt");
         }
         cluster(odd, good, third);
         long member = odd.status().header().memberId();
@@ -72,7 +74,12 @@ class OutvotedMemberTest extends EmbeddedNodes {
         assertThatThrownBy(() -> odd.launch().member()).hasMessageContaining("lift-verdict " + id);
         odd.stop();
         assertThat(run(odd.url, "lift-verdict 1" + dataDir(odd)).err()).contains("nothing was changed", id);
+        String restore = "snapshot restore " + work.resolve(odd.name + "/member/snap/db")
+                + " --skip-hash-check --data-dir " + work.resolve("restored");
+        assertThat(run(odd.url, restore).err()).contains("lift-verdict " + id);
         succeeds(odd.url, "lift-verdict " + id + dataDir(odd));
+        succeeds(odd.url, "lift-verdict " + id + dataDir(odd));
+        succeeds(odd.url, restore);
         odd.launch().put("after", 1);
         succeeds(odd.url, "snapshot save " + file);
     }
@@ -89,6 +96,14 @@ class OutvotedMemberTest extends EmbeddedNodes {
                 result -> result.err().contains("lift-verdict " + id));
         succeeds(odd.url, "lift-verdict " + id + dataDir(odd));
         assertThat(succeeds(odd.url, "recover" + dataDir(odd))).contains("continues the cluster from this instance");
+    }
+
+    @Test
+    void isNoSurvivorWhileItIsStopped() {
+        outvote(true);
+        nodes.forEach(Node::stop);
+        assertThat(run(odd.url, "recover --yes" + dataDir(odd)).err()).contains("lift-verdict " + id);
+        succeeds(good.url, "recover --yes" + dataDir(good));
     }
 
     private String dataDir(Node node) {
