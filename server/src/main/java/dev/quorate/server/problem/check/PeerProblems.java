@@ -44,6 +44,7 @@ public final class PeerProblems {
         long failedNanos; // since when
         String error = "";
         long errorNanos;
+        long codeNanos; // since when the errors have had the same problem code
         int slowProbes; // in a row
         long roundTripNanos;
         long driftMillis;
@@ -85,6 +86,7 @@ public final class PeerProblems {
         if (codeOf(reason) != ProblemCode.MEMBERS_UNREACHABLE
                 || codeOf(link.error) == ProblemCode.MEMBERS_UNREACHABLE
                 || link.seenNanos - link.errorNanos > GRACE_NANOS) {
+            link.codeNanos = codeOf(reason) == codeOf(link.error) ? link.codeNanos : link.seenNanos;
             link.error = reason.substring(0, Math.min(reason.length(), 500)); // it may quote a response
             link.errorNanos = link.seenNanos;
         }
@@ -133,11 +135,12 @@ public final class PeerProblems {
             if (!link.error.isEmpty() && now - link.failedNanos >= GRACE_NANOS) {
                 // Netty appends the address once more.
                 String urls = peer == null ? "" : " at " + String.join(", ", peer.peerUrls());
-                found.add(codeOf(link.error)
-                        .of(
-                                subject,
-                                "cannot connect to " + name + urls + ": "
-                                        + link.error.replaceFirst(": \\S*/\\S+$", "")));
+                // A peer that starts also rejects connections for a moment.
+                ProblemCode code =
+                        now - link.codeNanos >= GRACE_NANOS ? codeOf(link.error) : ProblemCode.MEMBERS_UNREACHABLE;
+                found.add(code.of(
+                        subject,
+                        "cannot connect to " + name + urls + ": " + link.error.replaceFirst(": \\S*/\\S+$", "")));
             }
             if (link.slowProbes >= SLOW_PROBES) {
                 long millis = TimeUnit.NANOSECONDS.toMillis(link.roundTripNanos);

@@ -156,6 +156,18 @@ class ProblemsTest {
     }
 
     @Test
+    void aStartingPeerStaysUnreachableUntilItsRejectionHasLasted() {
+        Membership none = Membership.restore(new MapStorageEngine(Buckets.ALL));
+        PeerProblems peers = new PeerProblems(clock, 1000);
+        peers.connectFailed(10, "Connection refused");
+        for (seconds = 5; seconds < 8; seconds++) {
+            peers.connectFailed(10, "cluster ID mismatch");
+            assertThat(peers.problems(none)).singleElement().matches(ProblemCode.MEMBERS_UNREACHABLE::is);
+        }
+        assertThat(peers.problems(none)).singleElement().matches(ProblemCode.MEMBERS_MISMATCH::is);
+    }
+
+    @Test
     void reportsAPeerAfterAGracePeriodWithItsMostTellingError() {
         Membership none = Membership.restore(new MapStorageEngine(Buckets.ALL));
         PeerProblems peers = new PeerProblems(clock, 1000);
@@ -164,10 +176,13 @@ class ProblemsTest {
         seconds = 3;
         peers.connectFailed(10, "remote error: tls: bad certificate");
         peers.connectFailed(10, "Connection was closed");
+        seconds = 6;
+        peers.connectFailed(10, "remote error: tls: bad certificate");
+        peers.connectFailed(10, "Connection was closed");
         assertThat(peers.problems(none))
                 .containsExactly(
                         ProblemCode.MEMBERS_TLS.of("a", "cannot connect to a: remote error: tls: bad certificate"));
-        seconds = 7;
+        seconds = 10;
         peers.connectFailed(10, "Connection refused");
         assertThat(peers.problems(none)).singleElement().matches(ProblemCode.MEMBERS_UNREACHABLE::is);
         peers.reset(10);
