@@ -11,6 +11,7 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.problem.StoreSpace;
 import dev.quorate.api.storage.memory.MapStorageEngine;
 import dev.quorate.membership.Membership;
 import dev.quorate.schema.Buckets;
@@ -215,6 +216,15 @@ class ProblemsTest {
                 .containsExactly("it keeps failing to work: still no");
         seconds = 30;
         assertThat(environment.problems().poll()).noneMatch(Problem::isCurrent);
+    }
+
+    @Test
+    void theManualFreesSpaceWithTheCommandsOfTheRemedies() throws IOException {
+        String runbook = Files.readString(Path.of("../docs/operators/maintenance.md"));
+        assertThat(runbook.replace("$rev", "42").replaceAll("&&\\s+", "&& "))
+                .contains(StoreSpace.compaction(42) + " && quoratectl alarm disarm\n");
+        assertThat(Files.readString(Path.of("../docs/operators/troubleshooting.md")))
+                .contains("`" + StoreSpace.DEFRAG + "`");
     }
 
     @Test
