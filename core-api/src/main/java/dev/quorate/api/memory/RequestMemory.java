@@ -189,7 +189,9 @@ public final class RequestMemory {
                         ? memory.displaceStalled(this)
                         : memory.displaceOldest(this);
                 if (!displaced) {
-                    return unfinished && total <= FRAME_BYTES && move(total, target, memory.nearlyFullBytes());
+                    // A short request has the same room whether or not its message arrives with its headers.
+                    long ceilingBytes = total <= SHORT_BYTES ? memory.share.limitBytes() : memory.nearlyFullBytes();
+                    return unfinished && total <= FRAME_BYTES && move(total, target, ceilingBytes);
                 }
             }
             return true;

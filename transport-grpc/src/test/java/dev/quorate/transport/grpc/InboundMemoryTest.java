@@ -247,6 +247,23 @@ class InboundMemoryTest {
     }
 
     @Test
+    void servesAShortRequestThatFollowsItsHeadersWhileTheShareIsNearlyFull() throws Exception {
+        long others = requests.limitBytes() - 100_000;
+        Socket socket = connect();
+        awaitAllRead(socket);
+        requests.take(others);
+        try {
+            send(socket, Http2FrameTypes.HEADERS, END_HEADERS, 1, headers(PUT));
+            awaitAllRead(socket);
+            send(socket, Http2FrameTypes.DATA, 0, 1, new byte[] {0, 0, 0, 0, 3, 10, 1, 'k'});
+            awaitAllRead(socket);
+            assertThat(puts).hasValue(1);
+        } finally {
+            requests.release(others);
+        }
+    }
+
+    @Test
     void countsAnUnfinishedHeaderBlockAndClosesItsConnectionWhenItHasNoRoom() throws Exception {
         Socket first = connect();
         send(first, Http2FrameTypes.HEADERS, 0, 1, headers(PUT));
