@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -135,7 +135,7 @@ public record MemberState(
 
     /** Returns the chain that a command passes: alarms and quota, permissions, metrics, and then this state. */
     public CommandStage commandChain(
-            Headers headers, Environment environment, Supplier<@Nullable CompletableFuture<?>> activateNoSpace) {
+            Headers headers, Environment environment, LongFunction<@Nullable CompletableFuture<?>> activateNoSpace) {
         CommandStage changes = new StateApplier(this, headers, environment.clock());
         CommandStage counted =
                 new CountingApplier(changes, counts, environment.clock(), environment.metrics(), times.slow());

@@ -11,7 +11,7 @@ import dev.quorate.schema.CommandKind;
 import dev.quorate.schema.CommandStage;
 import dev.quorate.server.replication.AppliedWithFailureException;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * {@code quota.go}.
  */
 record PolicyApplier(
-        CommandStage next, AlarmStore alarms, Quota quota, Supplier<@Nullable CompletableFuture<?>> activateNoSpace)
+        CommandStage next, AlarmStore alarms, Quota quota, LongFunction<@Nullable CompletableFuture<?>> activateNoSpace)
         implements CommandStage {
     @Override
     public <R> R apply(Command<R> command, CommandContext context) {
@@ -39,7 +39,7 @@ record PolicyApplier(
         }
         boolean fits = quota.admits(costBytes);
         R response = next.apply(command, context);
-        CompletableFuture<?> activation = fits ? null : activateNoSpace.get();
+        CompletableFuture<?> activation = fits ? null : activateNoSpace.apply(costBytes);
         if (activation != null) {
             throw new AppliedWithFailureException(activation, EtcdError.NO_SPACE.exception());
         }

@@ -14,6 +14,8 @@ import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.RetriedWork;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -22,26 +24,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Raises the alarm {@code NOSPACE} when this member exceeds its quota, unless the excess belongs to the past.
+ * Measures the store for {@link SpaceRule}, and takes the steps that it returns, up to the alarm {@code NOSPACE}.
  *
- * <p>A member that was away applies writes that were deleted and compacted long ago, and has missed the defragmentation
- * that followed them, which is not in the log. It cannot tell whether it was away. So it first waits for a read index
- * and for its compaction. If its data then fits the quota and no other member raises the alarm, it defragments.
- *
- * <p>Only a leader whose store has filled up during its own term raises the alarm at once, as etcd does. Thread-safe.
+ * <p>A member that was away applies writes that were deleted and compacted long ago, and cannot tell whether it was
+ * away. So each step waits for a read index. Only a leader whose store is plainly full raises the alarm at once, as
+ * etcd does. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class SpaceAlarm {
     private static final Logger LOG = Logs.of(SpaceAlarm.class);
-
-    /** A leader that has inherited at most this part of its quota as unused space counts as having none. */
-    private static final int UNUSED_DIVISOR = 16;
-
-    /** A store may grow by this part of its quota while a check waits for compactions. */
-    private static final int GROWTH_DIVISOR = 4;
-
-    /** Under writes, one defragmentation may free less than the sizes promise. */
-    private static final int DEFRAGMENTATIONS_MAX = 3;
 
     private final RetriedWork checks = new RetriedWork(LOG, "check the quota against the cluster's current state");
     private final RetriedWork defragmentations = new RetriedWork(LOG, "defragment the store that exceeds its quota");
@@ -50,9 +41,12 @@ public final class SpaceAlarm {
     private final MemberSettings settings;
     private final AsyncDelays delays;
     private final Supplier<CompletableFuture<?>> defragment;
+    private final BooleanSupplier defragmenting;
     private final Command<?> activation;
+    private final AtomicLong excessBytes = new AtomicLong(); // the cost of all entries that exceeded the quota
+    private final AtomicInteger defragmentedSinceRemoval = new AtomicInteger();
     private volatile BooleanSupplier roomForCopy = () -> true;
-    private volatile long ownTerm; // the last term in which this member has led without inherited unused space
+    private volatile long marginCompaction = -1; // the last compaction after which this leader has had its margin
     private volatile boolean installed;
     private long flushCompaction; // guarded by this; the revision of the last compaction before the flush
     private CompletableFuture<?> flush = CompletableFuture.completedFuture(null); // guarded by this
@@ -64,7 +58,9 @@ public final class SpaceAlarm {
         final CompletableFuture<Boolean> full = new CompletableFuture<>();
         long costBytes;
         long leastBytes = Long.MAX_VALUE; // of the store, since the member is known to be current
-        int compactionWaits;
+        long earlierExcessBytes = Long.MAX_VALUE; // at the first step
+        CompletableFuture<?> defragmentation = CompletableFuture.completedFuture(null);
+        int maintenanceWaits;
         int defragmented;
         boolean waited;
     }
@@ -74,12 +70,14 @@ public final class SpaceAlarm {
             Replication replication,
             MemberSettings settings,
             AsyncDelays delays,
-            Supplier<CompletableFuture<?>> defragment) {
+            Supplier<CompletableFuture<?>> defragment,
+            BooleanSupplier defragmenting) {
         this.state = state;
         this.replication = replication;
         this.settings = settings;
         this.delays = delays;
         this.defragment = defragment;
+        this.defragmenting = defragmenting;
         activation = new Command.Alarm(new AlarmRequest(AlarmAction.ACTIVATE, settings.memberId(), AlarmType.NOSPACE));
     }
 
@@ -91,27 +89,41 @@ public final class SpaceAlarm {
     /** Called when a snapshot has replaced the rows, whose space the store may still hold. */
     public void snapshotInstalled() {
         installed = true;
+        defragmentedSinceRemoval.set(0);
     }
 
-    private boolean mayHoldUnusedSpace() {
-        return installed || state.store().compactRevision() > 0;
-    }
-
-    /** Returns whether this member leads, and has had room and little unused space in this term. Also polled. */
-    public boolean checkOwnTerm() {
-        long term = replication.leaders().primaryTerm();
-        long margin = Math.min(settings.requestBytesMax(), state.quota().limitBytes() / 2);
-        if (term != 0 && term != ownTerm && (!mayHoldUnusedSpace() || (!exceeds(margin) && hasLittleUnusedSpace()))) {
-            ownTerm = term;
+    /** Called periodically. Notes whether the latest compaction has left a leader well below its quota. */
+    public void tick() {
+        long compaction = state.store().compactRevision();
+        long quota = state.quota().limitBytes();
+        if (!leads()) {
+            marginCompaction = -1;
+        } else if (compaction != marginCompaction
+                && state.compactor().whenDone().isDone()
+                && state.engine().sizeOnDisk() < quota - quota / SpaceRule.MARGIN_DIVISOR) {
+            marginCompaction = compaction;
         }
-        return term != 0 && term == ownTerm;
     }
 
-    private boolean hasLittleUnusedSpace() {
-        long little = state.quota().limitBytes() / UNUSED_DIVISOR;
-        return !exceeds(state.quota().limitBytes() - little)
-                || (isCompacted()
-                        && state.engine().sizeOnDisk() - state.engine().sizeInUse() <= little);
+    private boolean leads() {
+        return replication.leaders().primaryTerm() != 0;
+    }
+
+    private SpaceRule.Store measure(long costBytes, boolean defragmentationPending) {
+        boolean wasInMaintenance = defragmentationPending || isInMaintenance(); // it may end while the sizes are read
+        long compaction = state.store().compactRevision();
+        return new SpaceRule.Store(
+                state.quota().limitBytes(),
+                state.engine().sizeOnDisk(),
+                state.engine().sizeInUse(),
+                costBytes,
+                wasInMaintenance || isInMaintenance(),
+                installed || compaction > 0,
+                compaction == marginCompaction);
+    }
+
+    private boolean isInMaintenance() {
+        return defragmenting.getAsBoolean() || !isCompacted();
     }
 
     /** Returns whether the compacted rows no longer count as used. Starts the flush that this takes. */
@@ -121,6 +133,7 @@ public final class SpaceAlarm {
             return false;
         } else if (compaction > flushCompaction && flush.isDone()) {
             flushCompaction = compaction;
+            defragmentedSinceRemoval.set(0);
             flush = replication.reads().runMaintenance(() -> {
                 state.engine().flush();
                 return true;
@@ -129,23 +142,20 @@ public final class SpaceAlarm {
         return compaction <= flushCompaction && flush.isDone();
     }
 
-    private boolean exceeds(long costBytes) {
-        long limit = state.quota().limitBytes();
-        return limit >= 0 && state.engine().sizeOnDisk() + costBytes >= limit;
-    }
-
     /** Called when an entry exceeds the quota. Returns the activation of the alarm, or null if that has to wait. */
-    public @Nullable CompletableFuture<?> exceededByEntry() {
-        if (checkOwnTerm()) {
-            return raiseAsLeader();
+    public @Nullable CompletableFuture<?> exceededByEntry(long costBytes) {
+        excessBytes.addAndGet(costBytes);
+        CompletableFuture<Boolean> raised = raiseAsLeader(costBytes);
+        if (raised == null) {
+            var unused = check(0);
         }
-        var unused = check(0);
-        return null;
+        return raised;
     }
 
     /** Raises the alarm if the store has no room for a write. Returns whether it is full, however long that takes. */
     public CompletableFuture<Boolean> raiseIfFull(long costBytes) {
-        return checkOwnTerm() ? raiseAsLeader() : check(costBytes);
+        CompletableFuture<Boolean> raised = raiseAsLeader(costBytes);
+        return raised == null ? check(costBytes) : raised;
     }
 
     /** As {@link #raiseIfFull}, but fails after the request timeout. The check goes on. */
@@ -159,10 +169,18 @@ public final class SpaceAlarm {
         return full.applyToEither(timeout, answer -> answer); // unlike a copy, this leaves the check at the timeout
     }
 
-    private CompletableFuture<Boolean> raiseAsLeader() {
-        return state.alarms().isActive(AlarmType.NOSPACE)
-                ? CompletableFuture.completedFuture(true)
-                : replication.proposals().proposeInTerm(activation, ownTerm).handle((raised, failure) -> true);
+    /** Returns null if the decision takes a check. */
+    private @Nullable CompletableFuture<Boolean> raiseAsLeader(long costBytes) {
+        long term = replication.leaders().primaryTerm();
+        if (term == 0) {
+            return null;
+        } else if (state.alarms().isActive(AlarmType.NOSPACE)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        SpaceRule.Attempts none = new SpaceRule.Attempts(0, 0, 0, true, false);
+        return SpaceRule.next(measure(costBytes, false), none) == SpaceRule.Step.RAISE_FULL
+                ? replication.proposals().proposeInTerm(activation, term).handle((raised, failure) -> true)
+                : null;
     }
 
     private CompletableFuture<Boolean> check(long costBytes) {
@@ -215,51 +233,68 @@ public final class SpaceAlarm {
     private CompletableFuture<?> step(Check check) {
         if (state.alarms().isActive(AlarmType.NOSPACE)) {
             return CompletableFuture.completedFuture(check.full.complete(true));
-        } else if (!exceeds(check.costBytes)) {
-            return CompletableFuture.completedFuture(check.full.complete(false));
         }
-        if (!isCompacted()) {
-            return awaitCompaction(check);
-        }
-        long used = state.engine().sizeInUse();
-        if (!mayHoldUnusedSpace() || used + check.costBytes >= state.quota().limitBytes()) {
-            return raise(check);
-        } else if (!roomForCopy.getAsBoolean()) {
-            warn(
-                    "raising NOSPACE although the data fits the quota, because the disk has no room to defragment",
-                    "free disk space or enlarge the volume, then defragment this member and disarm the alarm");
-            return raise(check);
-        } else if (check.defragmented == DEFRAGMENTATIONS_MAX) {
-            warn(
-                    "raising NOSPACE although the data fits the quota, because defragmenting has not helped",
-                    "defragment this member again, or raise quota-backend-bytes; then disarm the alarm");
-            return raise(check);
-        } else if (!check.waited) {
-            check.waited = true;
-            return delays.afterMillis(settings.electionMillis() / 2); // for the alarm of a leader that is as full
-        }
-        check.defragmented++;
-        LOG.atInfo()
-                .addKeyValue("size-bytes", state.engine().sizeOnDisk())
-                .addKeyValue("size-in-use-bytes", used)
-                .log("defragmenting the store, because only its unused space exceeds the quota");
-        return defragment.get().whenComplete((done, failure) -> defragmentations.report(failure));
+        SpaceRule.Store store = measure(check.costBytes, !check.defragmentation.isDone());
+        check.leastBytes = Math.min(check.leastBytes, store.size());
+        check.earlierExcessBytes = Math.min(check.earlierExcessBytes, excessBytes.get());
+        SpaceRule.Attempts attempts = new SpaceRule.Attempts(
+                store.size() - check.leastBytes,
+                excessBytes.get() - check.earlierExcessBytes,
+                Math.max(check.defragmented, defragmentedSinceRemoval.get()), // compactions do not prolong a check
+                roomForCopy.getAsBoolean(),
+                !check.waited && !leads());
+        return switch (SpaceRule.next(store, attempts)) {
+            case ADMIT -> CompletableFuture.completedFuture(check.full.complete(false));
+            case AWAIT_MAINTENANCE -> awaitMaintenance(check);
+            case AWAIT_LEADER -> {
+                check.waited = true;
+                yield delays.afterMillis(settings.electionMillis() / 2);
+            }
+            case DEFRAGMENT -> startDefragmentation(check, store);
+            case RAISE_FULL -> raise(check);
+            case RAISE_OUTGROWN ->
+                raise(
+                        check,
+                        "raising NOSPACE, because writes keep growing the store beyond its quota while space is freed",
+                        "defragment after the compaction, or raise quota-backend-bytes; then disarm the alarm");
+            case RAISE_NO_ROOM_FOR_COPY ->
+                raise(
+                        check,
+                        "raising NOSPACE although the data fits the quota, because the disk has no room to defragment",
+                        "free disk space or enlarge the volume, then defragment this member and disarm the alarm");
+            case RAISE_STILL_FRAGMENTED ->
+                raise(
+                        check,
+                        "raising NOSPACE although the data fits the quota, because defragmenting has not helped",
+                        "defragment this member again, or raise quota-backend-bytes; then disarm the alarm");
+        };
     }
 
-    private CompletableFuture<?> awaitCompaction(Check check) {
-        long size = state.engine().sizeOnDisk();
-        check.leastBytes = Math.min(check.leastBytes, size);
-        if (size - check.leastBytes > state.quota().limitBytes() / GROWTH_DIVISOR) {
+    private CompletableFuture<?> startDefragmentation(Check check, SpaceRule.Store store) {
+        check.defragmented++;
+        defragmentedSinceRemoval.incrementAndGet();
+        LOG.atInfo()
+                .addKeyValue("size-bytes", store.size())
+                .addKeyValue("size-in-use-bytes", store.used())
+                .log("defragmenting the store, because only its unused space exceeds the quota");
+        check.defragmentation = CompletableFuture.completedFuture(defragment)
+                .thenCompose(start -> start.get()) // throws if the pool is full
+                .whenComplete((done, failure) -> defragmentations.report(failure));
+        return awaitMaintenance(check);
+    }
+
+    private CompletableFuture<?> awaitMaintenance(Check check) {
+        if (++check.maintenanceWaits == settings.requestTimeoutMillis() / settings.heartbeatMillis()) {
             warn(
-                    "raising NOSPACE, because the store keeps growing beyond its quota during a compaction",
-                    "defragment after the compaction, or raise quota-backend-bytes; then disarm the alarm");
-            return raise(check);
-        } else if (++check.compactionWaits == settings.requestTimeoutMillis() / settings.heartbeatMillis()) {
-            warn(
-                    "the store exceeds its quota, and writes through this member wait for a compaction",
+                    "the store exceeds its quota, and writes through this member wait until space is freed",
                     "use other members meanwhile, or raise quota-backend-bytes or compaction-batch-limit");
         }
         return delays.afterMillis(settings.heartbeatMillis());
+    }
+
+    private CompletableFuture<?> raise(Check check, String message, String remedy) {
+        warn(message, remedy);
+        return raise(check);
     }
 
     private CompletableFuture<?> raise(Check check) {

@@ -13,6 +13,8 @@ import dev.quorate.server.feature.Actions;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.RetriedWork;
 import dev.quorate.server.space.SpaceUsage.Work;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +39,7 @@ final class SpaceMonitor {
     private final RetriedWork alarms = new RetriedWork(LOG, "raise the alarm NOSPACE");
     private final DefragBackoff backoff = new DefragBackoff();
     private final AtomicLong unmeasuredBytes = new AtomicLong();
+    private final Set<String> raising = new HashSet<>(); // causes; a full disk does not wait for a check of the quota
     private final Member member;
     private final MemberState state;
     private final Volume volume;
@@ -51,7 +54,6 @@ final class SpaceMonitor {
     private boolean filledByReplay; // the disk was already full while this member was behind
     private boolean warned;
     private boolean hadAlarm;
-    private boolean raising;
     private boolean writtenSinceAlarm; // the engine may count a write only some ticks later
     private boolean defragmenting;
 
@@ -160,10 +162,12 @@ final class SpaceMonitor {
         }
         filledByReplay = diskFull && (filledByReplay || !caughtUp);
         writtenSinceAlarm = (writtenSinceAlarm || written) && !(alarm && caughtUp);
-        if (!alarm && !raising && isVoter() && (diskFull || (writtenSinceAlarm && caughtUp && exceedsQuota(written)))) {
-            raising = true;
-            String reason = (diskFull ? "the disk is nearly full: " : "the store has reached its quota: ")
-                    + sizes(freeBytes(), Work.NONE).describe();
+        long quota = state.quota().limitBytes();
+        boolean exceeds =
+                writtenSinceAlarm && caughtUp && quota >= 0 && state.engine().sizeOnDisk() >= quota;
+        String cause = diskFull ? "the disk is nearly full: " : "the store has reached its quota: ";
+        if (!alarm && isVoter() && (diskFull || exceeds) && raising.add(cause)) {
+            String reason = cause + sizes(freeBytes(), Work.NONE).describe();
             var unused = (diskFull ? raiseForDisk() : member.spaceAlarm().raiseIfFull(0))
                     .whenComplete((full, failure) -> thread.execute(() -> {
                         alarms.report(failure);
@@ -171,20 +175,9 @@ final class SpaceMonitor {
                             actions.report(
                                     Actions.Kind.RAISE_ALARM, member.settings().name(), reason);
                         }
-                        raising = false;
+                        raising.remove(cause);
                     }));
         }
-    }
-
-    /** Without a write, the space that a compaction or a defragmentation takes while it runs does not count. */
-    private boolean exceedsQuota(boolean written) {
-        long quota = state.quota().limitBytes();
-        boolean exceeds = quota >= 0 && state.engine().sizeOnDisk() >= quota;
-        if (!exceeds || written) {
-            return exceeds;
-        }
-        SpaceUsage usage = usage();
-        return usage.work() != Work.COMPACTING && usage.work() != Work.DEFRAGMENTING && usage.size() >= quota;
     }
 
     /** Returns whether it has raised the alarm. A member that was behind first frees the space of the past. */

@@ -68,6 +68,9 @@ public final class TestMember implements AutoCloseable {
     /** Added to the size on disk, until a flush. */
     public volatile long unflushedBytes;
 
+    /** Runs inside each defragmentation, before it frees space. */
+    public volatile Runnable duringDefragmentation = () -> {};
+
     /** Whether the pools reject tasks. */
     public volatile boolean poolsFull;
 
@@ -113,6 +116,7 @@ public final class TestMember implements AutoCloseable {
             flushesOnPool.add(onPool.get());
             unflushedBytes = 0;
         } else if (method.getName().equals("compact")) {
+            duringDefragmentation.run();
             unusedBytes = 0;
         } else if (method.getName().equals("sizeOnDisk")) {
             return rows.sizeOnDisk() + unusedBytes + unflushedBytes;

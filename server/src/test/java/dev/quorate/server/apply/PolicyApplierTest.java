@@ -65,7 +65,7 @@ class PolicyApplierTest {
                     return null;
                 });
         PolicyApplier policy = new PolicyApplier(
-                next, alarms, new Quota(quotaBytes, () -> usedBytes, () -> false), () -> alarmActivated);
+                next, alarms, new Quota(quotaBytes, () -> usedBytes, () -> false), cost -> alarmActivated);
         try {
             policy.apply(
                     command, new CommandContext(CommandHeader.of(1), 1, new WriteBatch(), ResponseMemory.UNLIMITED));

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A follower whose store has unused space. */
+/** A member whose store has unused space. */
 class SpaceAlarmTest {
     private static final long QUOTA_BYTES = 16 << 20;
 
@@ -50,16 +50,80 @@ class SpaceAlarmTest {
     }
 
     @Test
-    void aLeaderThatInheritedUnusedSpaceDefragmentsBeforeItRaisesTheAlarmAtOnce() {
+    void aLeaderThatInheritedUnusedSpaceDefragmentsInsteadOfRaisingTheAlarm() {
         compact(2, true);
         test.unusedBytes = QUOTA_BYTES * 3 / 4;
         test.log.lead(1);
-        alarm.checkOwnTerm();
+        alarm.tick();
 
         assertThat(get(alarm.raiseIfFull(QUOTA_BYTES / 3))).isFalse();
 
         assertThat(test.unusedBytes).isZero();
-        assertThat(alarm.checkOwnTerm()).isTrue();
+    }
+
+    private CompletableFuture<?> put() {
+        Bytes newKey = Bytes.utf8("k" + test.member.state().store().revision());
+        return test.services().kv().put(PutRequest.of(newKey, Bytes.EMPTY));
+    }
+
+    private void leadWithRoom() {
+        test.connect(2).log.lead(1);
+        get(put());
+        get(test.member.state().compactor().whenDone());
+        alarm.tick();
+    }
+
+    @Test
+    void aLeaderAdmitsAWriteOnceItHasFreedTheSpaceThatACompactionTook() {
+        leadWithRoom();
+        get(test.services().kv().compact(new CompactionRequest(2, true)));
+        test.unflushedBytes = QUOTA_BYTES;
+        test.unusedBytes = QUOTA_BYTES;
+        test.member.state().quota().discardSample();
+
+        get(put());
+
+        assertThat(test.unusedBytes + test.unflushedBytes).isZero();
+    }
+
+    @Test
+    void aLeaderAdmitsAWriteOnceADefragmentationHasReleasedItsCopy() {
+        leadWithRoom();
+        CompletableFuture<CompletableFuture<Boolean>> full = new CompletableFuture<>();
+        test.duringDefragmentation = () -> {
+            test.unusedBytes = QUOTA_BYTES;
+            full.complete(alarm.raiseIfFull(1));
+        };
+
+        get(test.member.maintenance().defragment());
+
+        assertThat(get(get(full))).isFalse();
+    }
+
+    @Test
+    void aLeaderThatWritesHaveFilledDoesNotDefragmentForLittleSpace() {
+        compact(2, true);
+        leadWithRoom();
+        test.unusedBytes = QUOTA_BYTES / 32;
+
+        assertThat(get(alarm.raiseIfFull(QUOTA_BYTES - test.unusedBytes))).isTrue();
+        assertThat(test.unusedBytes).isPositive();
+    }
+
+    @Test
+    void defragmentsThreeTimesForEachCompaction() {
+        leadWithRoom();
+        for (long revision = 2; revision <= 3; revision++) {
+            get(put());
+            get(test.services().kv().compact(new CompactionRequest(revision, true)));
+            for (int i = 0; i < 3; i++) {
+                test.unusedBytes = QUOTA_BYTES;
+                assertThat(get(alarm.raiseIfFull(0))).isFalse();
+            }
+        }
+        test.unusedBytes = QUOTA_BYTES;
+
+        assertThat(get(alarm.raiseIfFull(0))).isTrue();
     }
 
     @Test
@@ -72,6 +136,7 @@ class SpaceAlarmTest {
         AtomicLong unused = new AtomicLong(QUOTA_BYTES);
         get(delays.until(() -> {
             test.unusedBytes = unused.addAndGet(QUOTA_BYTES / 8);
+            assertThat(alarm.exceededByEntry(QUOTA_BYTES / 8)).isNull();
             return full.isDone();
         }));
 
@@ -111,7 +176,8 @@ class SpaceAlarmTest {
                     ((ServiceSet) test.services()).replication,
                     test.member.settings(),
                     delays,
-                    CompletableFuture::new);
+                    CompletableFuture::new,
+                    () -> false);
             for (int i = 0; i < 20; i++) {
                 fails(waiting.rejectsWrite(1), EtcdError.TIMEOUT);
             }

@@ -129,13 +129,14 @@ class SpaceMonitorTest {
             test.log.lead(1);
             monitor.tick(true, true);
             test.unusedBytes = Quota.DEFAULT_BYTES;
+            test.duringDefragmentation = () -> monitor.tick(true, false);
             monitor.defragment();
-            Conditions.await("the defragmentation", () -> !tasks.isEmpty());
-            test.unusedBytes = Quota.DEFAULT_BYTES;
-            monitor.tick(true, false);
+            Conditions.await("the end of the defragmentation and of the check", () -> tasks.size() == 2);
             assertThat(monitor.hasAlarm()).isFalse();
 
             tasks.remove().run();
+            tasks.remove().run();
+            test.unusedBytes = Quota.DEFAULT_BYTES;
             monitor.tick(true, false);
             assertThat(monitor.hasAlarm()).isTrue();
 
@@ -151,22 +152,41 @@ class SpaceMonitorTest {
 
     @Test
     void anIdleLeaderRaisesNoAlarmForThePendingDeletionsOfACompaction() {
+        Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+        thread = tasks::add;
         freeBytes = Integer.MAX_VALUE;
         try (TestMember test = new TestMember(voter(1), voter(2))) {
             SpaceMonitor monitor = monitorOf(test);
             test.log.lead(1);
-            assertThat(test.member.spaceAlarm().checkOwnTerm()).isTrue();
             TestMember.get(test.services().kv().put(PutRequest.of(Bytes.utf8("k"), Bytes.EMPTY)));
             monitor.tick(true, true);
             TestMember.get(test.services().kv().compact(new CompactionRequest(2, true)));
             TestMember.get(test.member.state().compactor().whenDone());
             test.unflushedBytes = Quota.DEFAULT_BYTES;
-
             monitor.tick(true, false);
+            Conditions.await("the result of the check", () -> !tasks.isEmpty());
             assertThat(monitor.hasAlarm()).isFalse();
+        }
+    }
 
+    @Test
+    void aFullDiskRaisesTheAlarmWhileACheckOfTheQuotaIsOpen() {
+        Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+        thread = tasks::add;
+        freeBytes = Integer.MAX_VALUE;
+        try (TestMember test = new TestMember(voter(1), voter(2))) {
+            SpaceMonitor monitor = monitorOf(test);
+            Runnable catchUp = test.log.miss(MISSED);
             test.unusedBytes = Quota.DEFAULT_BYTES;
-            monitor.tick(true, false);
+            monitor.tick(true, true);
+
+            test.unusedBytes = 0;
+            freeBytes = 0;
+            monitor.tick(true, true);
+            catchUp.run();
+            Conditions.await("both checks", () -> tasks.size() == 2);
+            List.copyOf(tasks).forEach(Runnable::run);
+
             assertThat(monitor.hasAlarm()).isTrue();
         }
     }

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.apply;
+
+/**
+ * Decides whether a member that has caught up raises {@code NOSPACE} for its quota. A pure function.
+ *
+ * <p>A store is full only if it exceeds the quota after the member has freed what it can. A compaction or a
+ * defragmentation takes space while it runs, and a compaction leaves unused space. So the member waits for both, and
+ * defragments if its data fits. The writes during that time and the number of defragmentations are bounded.
+ */
+final class SpaceRule {
+    /** This part of the quota is too little to be worth a further defragmentation. */
+    static final int MARGIN_DIVISOR = 16;
+
+    /** Writes may add this part of the quota while the member frees space. */
+    private static final int GROWTH_DIVISOR = 4;
+
+    /** Under writes, one defragmentation may free less than the sizes promise. */
+    private static final int DEFRAGMENTATIONS_MAX = 3;
+
+    enum Step {
+        ADMIT,
+        AWAIT_MAINTENANCE,
+        /** A leader that is as full raises the alarm, which saves its followers a defragmentation. */
+        AWAIT_LEADER,
+        DEFRAGMENT,
+        RAISE_FULL,
+        RAISE_OUTGROWN,
+        RAISE_NO_ROOM_FOR_COPY,
+        RAISE_STILL_FRAGMENTED
+    }
+
+    /**
+     * Measurements of a store, in bytes.
+     *
+     * @param quota negative if there is none
+     * @param cost of the write that needs room; 0 if there is none
+     * @param inMaintenance whether a compaction, its flush or a defragmentation runs
+     * @param hasRemovedRows whether a compaction or a snapshot has ever removed rows
+     * @param filledByWrites whether the member leads, and has had its margin since the latest compaction
+     */
+    record Store(
+            long quota,
+            long size,
+            long used,
+            long cost,
+            boolean inMaintenance,
+            boolean hasRemovedRows,
+            boolean filledByWrites) {}
+
+    /**
+     * The member's attempts to free space.
+     *
+     * @param grownBytes growth of the store during the attempts, which includes the space that maintenance takes
+     * @param writtenBytes cost of the writes during the attempts, which overestimates small and compressible rows
+     * @param defragmentations since rows were last removed
+     * @param awaitsLeader whether the member follows, and has not yet given its leader time to raise the alarm
+     */
+    record Attempts(
+            long grownBytes, long writtenBytes, int defragmentations, boolean roomForCopy, boolean awaitsLeader) {}
+
+    private SpaceRule() {}
+
+    static Step next(Store store, Attempts attempts) {
+        if (store.quota < 0 || store.size + store.cost < store.quota) {
+            return Step.ADMIT;
+        } else if (store.inMaintenance) {
+            return Math.min(attempts.grownBytes, attempts.writtenBytes) > store.quota / GROWTH_DIVISOR
+                    ? Step.RAISE_OUTGROWN
+                    : Step.AWAIT_MAINTENANCE;
+        }
+        boolean littleUnused = store.size - store.used <= store.quota / MARGIN_DIVISOR;
+        if (!store.hasRemovedRows
+                || store.used + store.cost >= store.quota
+                || (littleUnused && (store.filledByWrites || attempts.defragmentations > 0))) {
+            return Step.RAISE_FULL;
+        } else if (!attempts.roomForCopy) {
+            return Step.RAISE_NO_ROOM_FOR_COPY;
+        } else if (attempts.defragmentations >= DEFRAGMENTATIONS_MAX) {
+            return Step.RAISE_STILL_FRAGMENTED;
+        }
+        return attempts.awaitsLeader ? Step.AWAIT_LEADER : Step.DEFRAGMENT;
+    }
+}
