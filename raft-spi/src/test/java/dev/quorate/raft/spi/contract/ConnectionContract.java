@@ -10,6 +10,7 @@ import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.raft.spi.PeerUrl;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -71,6 +72,31 @@ public abstract class ConnectionContract extends PeerTransportContract {
                 throw (RuntimeException) failure;
             }
         }
+    }
+
+    @Test
+    void reportsAMismatchOnlyForAPeerThatHasACluster() {
+        List<String> ofB = new CopyOnWriteArrayList<>();
+        List<String> ofC = new CopyOnWriteArrayList<>();
+        Member a = member(A, CLUSTER, freeAddress(), new PeerObserver() {
+            @Override
+            public void connectFailed(long memberId, String reason) {
+                (memberId == B ? ofB : ofC).add(reason);
+            }
+        });
+        Member b = member(B, 0, freeAddress());
+        Member c = member(C, CLUSTER + 1, freeAddress());
+        addPeers(a, b, c);
+        b.start();
+        c.start();
+        a.start();
+
+        await("rejections", () -> {
+            a.send(heartbeat(a, b, 1));
+            return ofB.size() > 3 && ofC.toString().contains("cluster ID mismatch");
+        });
+
+        assertThat(ofB.toString()).contains("has not joined a cluster").doesNotContain("mismatch");
     }
 
     @Test

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 public abstract class PeerTransportContract {
     static final long A = 0xa1L;
     static final long B = 0xb2_0000_0000_0000_02L;
-    private static final long C = 0xc3L;
+    static final long C = 0xc3L;
     static final long CLUSTER = 0xcdf8_18b0_e2c9_63ebL;
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(20);
 
@@ -129,7 +129,7 @@ public abstract class PeerTransportContract {
         return member(id, CLUSTER, freeAddress());
     }
 
-    private static void addPeers(Member... members) {
+    static void addPeers(Member... members) {
         for (Member one : members) {
             for (Member other : members) {
                 if (one.id() != other.id()) {

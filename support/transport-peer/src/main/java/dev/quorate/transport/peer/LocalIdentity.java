@@ -135,6 +135,13 @@ public class LocalIdentity {
         return Optional.empty();
     }
 
+    /** Returns the reason to report for a peer's rejection, given the cluster id in its answer. */
+    public static String reasonOf(String rejection, @Nullable String remoteClusterId) {
+        return NO_CLUSTER.equals(remoteClusterId) && rejection.contains(CLUSTER_MISMATCH)
+                ? "it is starting, and has not joined a cluster yet; its server log says what it waits for"
+                : rejection;
+    }
+
     /**
      * Logs that another member was rejected.
      *

@@ -208,7 +208,8 @@ final class Dialer {
             if (addressIndex + 1 < addresses.size()) {
                 dial(addresses, addressIndex + 1);
             } else {
-                failed(PeerStream.describe(status), allRefused);
+                String cluster = trailers.get(IdentityMetadata.CLUSTER);
+                failed(LocalIdentity.reasonOf(PeerStream.describe(status), cluster), allRefused);
             }
         }
 

@@ -91,7 +91,7 @@ final class Pipeline {
                         .addKeyValue("local-member-cluster-id", identity.clusterId())
                         .addKeyValue("error", text)
                         .log("request sent was ignored by peer");
-                yield text;
+                yield LocalIdentity.reasonOf(text, response.getHeader(IdentityHeaders.CLUSTER));
             }
             default ->
                 "unexpected http status " + response.statusMessage() + " while posting to "

@@ -159,7 +159,7 @@ final class StreamReader {
             case PeerResponses.PRECONDITION_FAILED -> {
                 if (text.equals(LocalIdentity.INCOMPATIBLE_VERSION) || text.equals(LocalIdentity.CLUSTER_MISMATCH)) {
                     warnMismatch(response, text);
-                    dialFailed(url, text);
+                    dialFailed(url, LocalIdentity.reasonOf(text, response.getHeader(IdentityHeaders.CLUSTER)));
                 } else {
                     dialFailed(url, "unhandled error \"" + text + "\" when precondition failed");
                 }
