@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.schema.LeaseRecord;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ class LessorModelTest {
     }
 
     private final Map<Long, Model> model = new TreeMap<>();
+    private final Tally<Renewal.Outcome> renewals = new Tally<>(Renewal.Outcome.class);
     private boolean primary;
     private long now;
 
@@ -51,7 +53,11 @@ class LessorModelTest {
     @Test
     @Tag("slow")
     void matchesModelOverRandomHistories() {
-        TestSeed.forEach(200, seed -> new LessorModelTest().run(new Random(seed)));
+        Tally.requireEach(Renewal.Outcome.class, 200, 200, seed -> {
+            LessorModelTest test = new LessorModelTest();
+            test.run(new Random(seed));
+            return test.renewals;
+        });
     }
 
     private void run(Random random) {
@@ -125,6 +131,7 @@ class LessorModelTest {
     private void renew(Lessor lessor, long id) {
         Renewal renewal = lessor.renew(id, now);
         Model lease = model.get(id);
+        renewals.count(renewal.outcome());
         if (!primary) {
             assertThat(renewal.outcome()).isEqualTo(Renewal.Outcome.NOT_PRIMARY);
         } else if (lease == null) {

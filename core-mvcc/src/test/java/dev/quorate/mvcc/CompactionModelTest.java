@@ -14,6 +14,7 @@ import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.WriteBatch;
@@ -32,13 +33,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Interleaves the scans and steps of compactions with writes, further compactions, crashes and snapshots, while another
@@ -59,6 +57,7 @@ class CompactionModelTest {
     private final Deque<Scheduled> scheduled = new ArrayDeque<>();
     private volatile MvccStore store = fixture.store;
     private volatile long recordedRevision = 1;
+    private final Tally<Check> tally = new Tally<>(Check.class);
     private volatile boolean done;
     private @Nullable Runnable scan; // handed out, but not run yet
     private long finished = -1;
@@ -66,19 +65,25 @@ class CompactionModelTest {
 
     private record Scheduled(long revision, boolean hashed) {}
 
-    static LongStream seeds() {
-        return TestSeed.range(Long.getLong("compaction.seeds", 20));
+    /** The conditional rules. */
+    private enum Check {
+        ROWS,
+        CURRENT_HASH
     }
 
     @Test
     void leavesTheRowsAndHashesOfTheModelWithOneSeed() throws Exception {
-        leavesTheRowsAndHashesOfTheModel(TestSeed.VALUE);
+        run(TestSeed.VALUE);
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Test
     @Tag("slow")
-    void leavesTheRowsAndHashesOfTheModel(long seed) throws Exception {
+    void leavesTheRowsAndHashesOfTheModel() {
+        int seeds = Integer.getInteger("compaction.seeds", 20);
+        Tally.requireEach(Check.class, seeds, seeds, seed -> new CompactionModelTest().run(seed));
+    }
+
+    private Tally<Check> run(long seed) throws Exception {
         Random random = new Random(seed);
         int keys = 1 + random.nextInt(seed % 3 == 0 ? 4 : 40);
         // Odd seeds leave the hashes deferred over many compactions.
@@ -92,6 +97,7 @@ class CompactionModelTest {
                 advance(random);
             }
             compareHashes();
+            return tally;
         } finally {
             done = true;
             reader.get(1, TimeUnit.MINUTES);
@@ -154,7 +160,7 @@ class CompactionModelTest {
         WriteBatch batch = new WriteBatch();
         store.writer().compactionStep(batch, 1 + random.nextInt(8));
         fixture.write(batch);
-        if (store.writer().compactedRevision() != finished) {
+        if (tally.applies(Check.ROWS, store.writer().compactedRevision() != finished)) {
             finish(scheduled.remove());
             assertThat(stored()).isEqualTo(rows);
             assertThat(fixture.engine.get(Buckets.META, Buckets.FINISHED_COMPACT_REVISION))
@@ -227,7 +233,8 @@ class CompactionModelTest {
             return; // a request for revision 0 gets the hash of that compaction, compared above
         }
         Set<Bytes> live = new HashSet<>(live(recordedRevision).values());
-        if (!live.isEmpty() || scheduled.isEmpty()) { // otherwise it depends on the progress, as in etcd
+        // Otherwise the hash depends on the progress, as in etcd.
+        if (tally.applies(Check.CURRENT_HASH, !live.isEmpty() || scheduled.isEmpty())) {
             assertThat(hashOf(store.hashKv(0)))
                     .isEqualTo(List.of(hash(rows, live, compacted, recordedRevision), compacted));
         }

@@ -60,6 +60,10 @@ public final class Tally<K extends Enum<K>> {
         return condition;
     }
 
+    public long of(K kind) {
+        return counts.getOrDefault(kind, 0L);
+    }
+
     public Set<K> occurred() {
         return counts.keySet();
     }

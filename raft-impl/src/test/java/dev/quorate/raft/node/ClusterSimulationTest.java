@@ -3,9 +3,12 @@ package dev.quorate.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
+import dev.quorate.raft.node.Invariants.Check;
 import dev.quorate.raft.simulation.Violation;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -47,6 +50,12 @@ final class ClusterSimulationTest {
     @EnumSource(names = {"ALL", "WAL"})
     void isDeterministic(Profile profile) {
         assertThat(hash(7, profile)).isEqualTo(hash(7, profile)).isNotEqualTo(hash(8, profile));
+    }
+
+    @Test
+    @Tag("slow")
+    void appliesEachConditionalRule() {
+        Tally.requireEach(Check.class, 1, SEEDS, seed -> run(seed, Profile.ALL).invariants().tally);
     }
 
     private static ClusterSimulation run(long seed, Profile profile) {

@@ -2,6 +2,7 @@
 package dev.quorate.raft.node;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.raft.node.Invariants.Check;
 import dev.quorate.raft.spi.Consensus.DropReason;
 import dev.quorate.raft.spi.Entry;
 import java.nio.ByteBuffer;
@@ -96,10 +97,9 @@ final class History {
             throw invariants.violated("a dropped command is never applied", entry);
         }
         SimulatedLife origin = origins.get(id);
-        if (origin != null
-                && lastApplied.merge(origin, id, Math::max) > id
-                && !repeated.get(id)
-                && !overtaken.get(id)) {
+        boolean late = origin != null && lastApplied.merge(origin, id, Math::max) > id;
+        if (invariants.tally.applies(Check.CALL_ORDER, origin != null && !repeated.get(id) && !overtaken.get(id))
+                && late) {
             throw invariants.violated("the commands of a process are applied in call order", origin, entry);
         }
         applied.set(id);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.node;
 
+import dev.quorate.api.seed.Tally;
 import dev.quorate.raft.core.CoreView;
 import dev.quorate.raft.core.RaftCore;
 import dev.quorate.raft.core.Role;
@@ -29,6 +30,18 @@ import org.jspecify.annotations.Nullable;
  * constant time. Keeps the first violation, since a node may catch the exception.
  */
 final class Invariants implements Rules {
+    /** The conditional rules. */
+    enum Check {
+        SAME_COMMIT,
+        LEADER_COMPLETENESS,
+        CONFIGURATION,
+        INSTALLED_SNAPSHOT,
+        DURABLE_ENTRIES,
+        DURABLE_VOTE,
+        CALL_ORDER,
+        LOG_TRUNCATED
+    }
+
     private record At(long term, long index) {}
 
     private record TermOf(long member, long term) {}
@@ -39,6 +52,7 @@ final class Invariants implements Rules {
      */
     private record Written(Entry entry, long termBefore) {}
 
+    final Tally<Check> tally = new Tally<>(Check.class);
     private final Map<Long, SimulatedMember> members; // by id
     private final History history = new History(this);
     private final Map<Long, Long> leaders = new HashMap<>(); // by term; lookups only, like the next two maps
@@ -130,10 +144,10 @@ final class Invariants implements Rules {
             require(leads, "only a leader advances the commit index of the cluster", life, commit, committed());
             commit(life, core);
         }
-        if (commit > seen.commit) {
+        if (tally.applies(Check.SAME_COMMIT, commit > seen.commit && !CoreView.isDropped(core, commit))) {
             long term = CoreView.term(core, commit);
             require(
-                    term == committedTerms.get((int) commit) || CoreView.isDropped(core, commit),
+                    term == committedTerms.get((int) commit),
                     "all members commit the same entry at an index",
                     life,
                     commit,
@@ -164,7 +178,8 @@ final class Invariants implements Rules {
 
     private void hasCommitted(SimulatedLife life, RaftCore core, long index) {
         require(
-                CoreView.isDropped(core, index) || CoreView.term(core, index) == committedTerms.get((int) index),
+                !tally.applies(Check.LEADER_COMPLETENESS, !CoreView.isDropped(core, index))
+                        || CoreView.term(core, index) == committedTerms.get((int) index),
                 "a new leader has all committed entries",
                 life,
                 index,
@@ -209,7 +224,7 @@ final class Invariants implements Rules {
         SimulatedLife.Seen seen = life.seen();
         long index = confStates.floorKey(applied);
         boolean fresh = index != seen.confIndex || (++seen.looks & 63) == 0;
-        if (fresh && !core.hasPendingSnapshot()) {
+        if (tally.applies(Check.CONFIGURATION, fresh && !core.hasPendingSnapshot())) {
             ConfState expected = confStates.get(index);
             require(
                     expected != null && core.confState().isEquivalent(expected),
@@ -255,6 +270,7 @@ final class Invariants implements Rules {
 
     /** A received snapshot is identical to the state at its index. */
     void installed(long memberId, SnapshotMark mark, MachineState state) {
+        tally.count(Check.INSTALLED_SNAPSHOT);
         MachineState expected = state(mark.index());
         require(
                 state.equals(expected)
@@ -351,6 +367,9 @@ final class Invariants implements Rules {
         SimulatedLife life = (SimulatedLife) process;
         SimulatedDisk disk = life.member().disk();
         HardState state = disk.state();
+        boolean promises = !message.reject() && message.term() == state.term();
+        tally.countIf(Check.DURABLE_ENTRIES, promises && message.type() == MessageType.APPEND_RESPONSE);
+        tally.countIf(Check.DURABLE_VOTE, promises && message.type() == MessageType.VOTE_RESPONSE);
         switch (message.type()) {
             case APPEND_RESPONSE ->
                 require(

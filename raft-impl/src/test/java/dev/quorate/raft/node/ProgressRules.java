@@ -2,6 +2,7 @@
 package dev.quorate.raft.node;
 
 import dev.quorate.raft.core.Role;
+import dev.quorate.raft.node.Invariants.Check;
 import dev.quorate.raft.spi.ConfState;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,7 @@ final class ProgressRules {
             }
         }
         for (SimulatedMember member : current()) {
+            invariants.tally.count(Check.LOG_TRUNCATED);
             long first = member.disk().mark().index() + 1;
             invariants.require(
                     first + 2 * interval > invariants.applied(),

@@ -45,7 +45,7 @@ final class BackupModel {
     final Set<String> events = new TreeSet<>();
     long elapsedMillis;
     private final List<ModelCluster> running = new ArrayList<>();
-    private final BackupRules rules;
+    final BackupRules rules;
     private long serial;
 
     BackupModel(long seed, Path work) throws IOException {

@@ -3,6 +3,7 @@ package dev.quorate.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,11 +27,13 @@ class BackupModelTest {
 
     @Test
     @Tag("slow")
-    void keepsTheRules() throws IOException {
+    void keepsTheRules() {
         Set<String> events = new TreeSet<>();
-        for (long seed : TestSeed.range(10).toArray()) {
-            events.addAll(new BackupModel(seed, work.resolve("seed-" + seed)).run(BackupModel.ROUNDS));
-        }
+        Tally.requireEach(BackupRules.Check.class, 10, 100, seed -> {
+            BackupModel model = new BackupModel(seed, work.resolve("seed-" + seed));
+            events.addAll(model.run(BackupModel.ROUNDS));
+            return model.rules.tally;
+        });
         assertThat(events)
                 .contains(
                         "own deleted",

@@ -2,6 +2,7 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.ModelCluster.Node;
@@ -23,6 +24,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules 13 to 18 of ADR 0043, stated in terms of the logs of the {@link BackupModel}, and not of the records. */
 final class BackupRules {
+    /** The conditional rules. */
+    enum Check {
+        DUE,
+        FAILURE_REPORTED,
+        SUCCESS_NOT_REPORTED,
+        BOUNDED,
+        WAIT,
+        LATEST_OF_LOG,
+        LATEST_OF_ALL
+    }
+
     private static final String WRITER = "a backup says who wrote it";
     private static final String OWNER = "a history counts and deletes only its own backups";
     private static final String LATEST = "the log decides which backup is the latest";
@@ -30,6 +42,7 @@ final class BackupRules {
     private static final String RESERVE = "backups respect the reserve, and a failure is a problem";
     private static final String RETENTION = "retention keeps the last restorable state, and frees space";
 
+    final Tally<Check> tally = new Tally<>(Check.class);
     private final BackupModel world;
     private final long seed;
     private final Map<Long, ModelCluster> logs = new HashMap<>(); // by history id
@@ -176,32 +189,39 @@ final class BackupRules {
         ModelVolume volume = node.volume();
         boolean full = volume.backups().size() >= volume.capacity;
         boolean reported = node.schedule().problems().stream().anyMatch(ProblemCode.BACKUP_OVERDUE::is);
-        boolean damaged = hasDamagedFile();
+        boolean damaged = hasDamagedFile(volume);
         if (due && !saved && node.clockErrorMillis == 0 && (full || reported)) {
+            tally.count(Check.FAILURE_REPORTED);
             require(reported, RESERVE, node.schedule().problems());
             require(full || damaged, RETENTION, node.schedule().problems());
             world.events.add("full");
-        } else {
-            require(saved || !due || node.clockErrorMillis != 0, OWNER, "no backup");
+        } else if (tally.applies(Check.DUE, due && node.clockErrorMillis == 0)) {
+            require(saved, OWNER, "no backup");
         }
-        if (saved) {
-            require(!reported || damaged, RETENTION, node.schedule().problems());
+        if (tally.applies(Check.SUCCESS_NOT_REPORTED, saved && !damaged)) {
+            require(!reported, RETENTION, node.schedule().problems());
         }
         long own = volume.files.values().stream()
                 .filter(file -> file.historyId() == id && file.scheduled() && !file.corrupt())
                 .count();
-        require(
-                own <= (saved ? 3L : 1L) * cluster.retention || !(saved || full) || volume.immutable || damaged,
-                RETENTION,
-                own);
+        if (tally.applies(Check.BOUNDED, (saved || full) && !volume.immutable && !damaged)) {
+            require(own <= (saved ? 3L : 1L) * cluster.retention, RETENTION, own);
+        }
     }
 
     private boolean hasDamagedFile() throws IOException {
         for (ModelVolume volume : world.volumes) {
-            for (String name : volume.backups()) {
-                if (!volume.isIntact(name)) {
-                    return true;
-                }
+            if (hasDamagedFile(volume)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasDamagedFile(ModelVolume volume) throws IOException {
+        for (String name : volume.backups()) {
+            if (!volume.isIntact(name)) {
+                return true;
             }
         }
         return false;
@@ -240,10 +260,9 @@ final class BackupRules {
                             && (log.token.equals(token)
                                     || log.ancestors.keySet().stream().anyMatch(any -> any.site == site)));
             boolean ofOtherSite = named != null && truthOf(named).log().site != site;
-            require(
-                    mayHaveMoved || ofOtherSite || (named == null ? !oneHistory : !rivals.isEmpty()),
-                    LATEST,
-                    "the seeds wait");
+            if (tally.applies(Check.WAIT, !mayHaveMoved && !ofOtherSite)) {
+                require(named == null ? !oneHistory : !rivals.isEmpty(), LATEST, "the seeds wait");
+            }
             world.events.add("waited");
             return;
         }
@@ -259,8 +278,9 @@ final class BackupRules {
         boolean recorded = file.historyId() != 0 && rivals.stream().allMatch(other -> other.historyId() != 0);
         for (Written other : rivals) {
             if (other.log() == file.log()) {
+                tally.countIf(Check.LATEST_OF_LOG, !other.equals(file) && other.historyId() != 0);
                 require(other.index() <= file.index() || (other.historyId() == 0 && hasDamagedFile()), LATEST, other);
-            } else if (recorded) {
+            } else if (tally.applies(Check.LATEST_OF_ALL, recorded)) {
                 long fork = file.log().ancestors.getOrDefault(other.log(), -1L);
                 require(other.index() <= Math.max(fork, reachedBefore(other.log(), file.serial())), LATEST, other);
             }

@@ -4,6 +4,7 @@ package dev.quorate.server.simulation;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.client.RemoteServices;
 import dev.quorate.client.RemoteSettings;
 import dev.quorate.guest.ReplaceableServices;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Application {
     final String name;
     final ServerWorld world;
-    final Tally tally;
+    final Tally<RecipeEvent> tally;
     final ClientProcess process;
     final Services services;
     final ClaimPool pool;
@@ -33,7 +34,7 @@ final class Application {
     private @Nullable ServerProcess attached;
 
     /** Starts a remote client of all members. */
-    Application(String name, ServerWorld world, Tally tally, List<ServerMember> members) {
+    Application(String name, ServerWorld world, Tally<RecipeEvent> tally, List<ServerMember> members) {
         this.name = name;
         this.world = world;
         this.tally = tally;
@@ -54,7 +55,7 @@ final class Application {
     }
 
     /** Starts a program in the process of a member. Its recipes run on the threads of that member. */
-    Application(String name, Tally tally, ServerProcess member) {
+    Application(String name, Tally<RecipeEvent> tally, ServerProcess member) {
         this.name = name;
         this.tally = tally;
         world = member.world();
@@ -65,7 +66,7 @@ final class Application {
     }
 
     /** Starts a program that outlives its member, as one does whose store restarts the member. */
-    Application(String name, ServerWorld world, Tally tally, ServerMember member) {
+    Application(String name, ServerWorld world, Tally<RecipeEvent> tally, ServerMember member) {
         this.name = name;
         this.world = world;
         this.tally = tally;
@@ -83,7 +84,7 @@ final class Application {
         if (attached != null && !attached.isUp()) {
             attached = null;
             detach(replaceable);
-            tally.count(Tally.Kind.EMBEDDED_RESTART);
+            tally.count(RecipeEvent.EMBEDDED_RESTART);
         }
         if (attached == null && life != null && life.isUp()) {
             attached = life;

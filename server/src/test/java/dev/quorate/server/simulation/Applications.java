@@ -4,6 +4,7 @@ package dev.quorate.server.simulation;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.client.RemoteServices;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,14 +21,14 @@ final class Applications {
 
     private final ServerWorld world;
     private final List<ServerMember> members;
-    private final Tally tally;
+    private final Tally<RecipeEvent> tally;
     private final List<Application> running = new ArrayList<>();
     private final List<Application> crashed = new ArrayList<>(); // until their last requests have arrived
     private final Holds holds;
     private int started;
     private int registered;
 
-    Applications(ServerWorld world, List<ServerMember> members, Tally tally) {
+    Applications(ServerWorld world, List<ServerMember> members, Tally<RecipeEvent> tally) {
         this.world = world;
         this.members = members;
         this.tally = tally;
@@ -74,7 +75,7 @@ final class Applications {
         if (which >= app.uses.size()) {
             if (app.isRemote() && world.dice(4) == 0) {
                 app.channels.forEach(channel -> channel.delayWrites(world.dice(2)));
-                tally.count(Tally.Kind.LATE_WRITE);
+                tally.count(RecipeEvent.LATE_WRITE);
             }
             app.uses.add(newUse(app));
         } else if (world.dice(40) == 0) {
@@ -107,20 +108,20 @@ final class Applications {
         int dice = world.dice(20);
         if (dice == 0) {
             app.process.crash();
-            tally.count(Tally.Kind.CLIENT_CRASH);
+            tally.count(RecipeEvent.CLIENT_CRASH);
         } else if (dice < 4) {
             app.process.pause(millis);
-            tally.count(Tally.Kind.CLIENT_PAUSE);
+            tally.count(RecipeEvent.CLIENT_PAUSE);
         } else if (dice < 10) {
             int directions = world.dice(3);
             for (SimulatedChannel each : dice < 6 ? app.channels : List.of(channel)) {
                 each.stall(directions == 0 ? 0 : millis, directions == 1 ? 0 : millis);
             }
-            tally.count(Tally.Kind.CONNECTION_STALL);
+            tally.count(RecipeEvent.CONNECTION_STALL);
         } else {
             for (SimulatedChannel each : app.channels) {
                 if (each.reset()) {
-                    tally.count(Tally.Kind.CONNECTION_RESET);
+                    tally.count(RecipeEvent.CONNECTION_RESET);
                 }
             }
         }

@@ -5,6 +5,7 @@ import static dev.quorate.server.simulation.AutopilotSimulation.ELECTION_MILLIS;
 
 import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.model.Member;
+import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
@@ -115,6 +116,7 @@ final class AutopilotChanges {
             long id = pod.directory.memberId();
             if (!pod.seed && memberOf(id).filter(row -> !row.learner()).isPresent()) {
                 change(
+                        ConfChange.Type.REMOVE_NODE,
                         id,
                         cluster -> cluster.memberRemove(id),
                         () -> memberOf(id).isEmpty());
@@ -177,6 +179,7 @@ final class AutopilotChanges {
                 world.pause(1);
             }
             change(
+                    ConfChange.Type.UPDATE_NODE,
                     id,
                     cluster -> cluster.memberUpdate(id, urls),
                     () -> memberOf(id).stream().allMatch(row -> row.peerUrls().equals(urls)));
@@ -199,8 +202,8 @@ final class AutopilotChanges {
     }
 
     /** Repeats a request of the operator at the leader until it has taken effect. */
-    private void change(long id, Consumer<Cluster> request, BooleanSupplier done) {
-        world.rules.changedByHand.add(id);
+    private void change(ConfChange.Type type, long id, Consumer<Cluster> request, BooleanSupplier done) {
+        world.rules.changesByHand(type, id);
         world.awaitUnderLoad("the operator can change the members", () -> {
             for (Pod pod : pods) {
                 InstanceProcess leader = pod.process;

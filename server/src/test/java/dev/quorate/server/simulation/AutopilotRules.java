@@ -51,7 +51,7 @@ final class AutopilotRules implements Rules {
     private static final int WAIT_MILLIS = ELECTION_MILLIS * 5 / 2;
 
     final RecoveryRules recovery;
-    final Set<Long> changedByHand = new HashSet<>(); // member ids
+    private final Set<ManualChange> manualChanges = new HashSet<>();
     private final ServerRules first = new ServerRules();
     private final List<Pod> pods;
     private final LongSupplier millis;
@@ -63,6 +63,8 @@ final class AutopilotRules implements Rules {
     private final Map<InstanceProcess, Set<Long>> emptyAnswers = new HashMap<>();
     private final Map<InstanceProcess, Term> terms = new HashMap<>();
     private boolean closed; // authentication is enabled, and no instance has a certificate
+
+    private record ManualChange(ConfChange.Type type, long memberId) {}
 
     private record Term(long number, long startMillis, Map<Long, Contact> contacts) {}
 
@@ -233,10 +235,10 @@ final class AutopilotRules implements Rules {
         long id = process.directory.memberId();
         Map<Long, Member> known = cluster(process.clusterId).membersBefore(process.appliedIndex + 1);
         Member own = known.get(id);
-        require(
-                own == null || !process.pod.seed || process.pod.becomesSeed || !own.learner(),
-                "a seed is ready only when it votes",
-                process);
+        if (own != null && process.pod.seed && !process.pod.becomesSeed) {
+            tally.accept(Kind.READY_SEED_CHECKED);
+            require(!own.learner(), "a seed is ready only when it votes", process);
+        }
     }
 
     // ---------------------------------------------------------------- network
@@ -260,9 +262,24 @@ final class AutopilotRules implements Rules {
     }
 
     void sends(InstanceProcess process, Message message) {
-        boolean forwardsChange = message.type() == MessageType.PROPOSE
-                && message.entries().stream().anyMatch(entry -> entry.type() != EntryType.NORMAL);
-        require(!forwardsChange || !changedByHand.isEmpty(), ONE_CHANGE, process);
+        if (message.type() == MessageType.PROPOSE) {
+            tally.accept(Kind.FORWARDING_CHECKED);
+            for (Entry entry : message.entries()) {
+                require(
+                        entry.type() == EntryType.NORMAL || isByHand(ConfChange.decode(entry.data())),
+                        ONE_CHANGE,
+                        process);
+            }
+        }
+    }
+
+    /** Called before the operator requests a change. The rules still hold for other changes of that member. */
+    void changesByHand(ConfChange.Type type, long id) {
+        manualChanges.add(new ManualChange(type, id));
+    }
+
+    private boolean isByHand(ConfChange change) {
+        return manualChanges.contains(new ManualChange(change.type(), change.nodeId()));
     }
 
     void receives(InstanceProcess process, Message message) {
@@ -286,6 +303,12 @@ final class AutopilotRules implements Rules {
     /** Called after each event of a process that runs Raft. */
     void hasStatus(InstanceProcess process, ConsensusStatus status) {
         recovery.hasApplied(status.memberId(), process.appliedIndex);
+        if (process.pod.becomesSeed) {
+            Member own = cluster(process.clusterId)
+                    .membersBefore(process.appliedIndex + 1)
+                    .get(status.memberId());
+            process.pod.becomesSeed = own == null || own.learner();
+        }
         if (status.isLeader()) {
             cluster(process.clusterId).leaderMillis = millis.getAsLong();
         }
@@ -319,9 +342,10 @@ final class AutopilotRules implements Rules {
                 .anyMatch(other -> other.type() != EntryType.NORMAL && other.index() > leader.appliedIndex);
         require(!pending, ONE_CHANGE, leader);
         ConfChange change = ConfChange.decode(entry.data());
-        if (changedByHand.contains(change.nodeId()) && change.type() != ConfChange.Type.ADD_NODE) {
+        if (isByHand(change)) {
             return;
         }
+        tally.accept(Kind.PROPOSAL_CHECKED);
         long now = millis.getAsLong();
         Map<Long, Member> next = ClusterHistory.after(cluster(leader.clusterId).membersBefore(entry.index()), change);
         boolean majority = ClusterHistory.hasMajority(next.values(), id -> {
@@ -362,7 +386,7 @@ final class AutopilotRules implements Rules {
             long names = next.values().stream().map(Member::name).distinct().count();
             require(names == next.size(), "a name belongs to one member", next);
             tally.accept(Kind.ADMITTED);
-        } else if (change.type() == ConfChange.Type.UPDATE_NODE || (before == null && changedByHand.contains(id))) {
+        } else if (change.type() == ConfChange.Type.UPDATE_NODE || (before == null && isByHand(change))) {
             return;
         } else if (before == null) {
             throw violated(ONE_CHANGE, "it concerns no member", change);

@@ -8,6 +8,7 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.raft.node.LogLimits;
@@ -29,11 +30,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
@@ -114,7 +113,13 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         HISTORY_CHOSEN,
         KNOWN_DATA_DISCARDED,
         SNAPSHOT,
-        WRITE
+        WRITE,
+        // Conditional rules.
+        READY_SEED_CHECKED,
+        PROPOSAL_CHECKED,
+        FORWARDING_CHECKED,
+        OWED_WRITES_CHECKED,
+        CALM_BOOTSTRAP_CHECKED
     }
 
     final List<Pod> pods = new ArrayList<>();
@@ -125,7 +130,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     final AutopilotOperator operator;
     InitialCluster seeds; // of the next pod
     private final Random random;
-    private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
+    private final Tally<Kind> counts = new Tally<>(Kind.class);
     private final List<Planned> planned = new ArrayList<>();
     private final Path folder;
     private long millis;
@@ -226,14 +231,14 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     }
 
     void count(Kind kind) {
-        counts.merge(kind, 1, Integer::sum);
+        counts.count(kind);
         if (EnumSet.of(Kind.FOUNDED, Kind.FORCED, Kind.ADMITTED, Kind.PROMOTED).contains(kind)) {
             progress++;
         }
     }
 
-    Set<Kind> occurred() {
-        return counts.keySet();
+    Tally<Kind> tally() {
+        return counts;
     }
 
     // ---------------------------------------------------------------- processes
@@ -301,7 +306,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
             count(Kind.FORCE_REFUSED);
             pod.directory.refusedForce = quiet;
             pod.force = false; // as its message advises
-        } else if (cause instanceof AutopilotException && counts.getOrDefault(Kind.FOUNDED, 0) > 1) {
+        } else if (cause instanceof AutopilotException && counts.of(Kind.FOUNDED) > 1) {
             count(Kind.OTHER_CLUSTER_MET);
             rules.metOtherCluster();
             if (!pod.seed) {
@@ -586,11 +591,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
                         "hash %016x, %d seeds, ",
                         hash,
                         seeds.members().size())
-                + counts.entrySet().stream()
-                        .map(count -> count.getKey() + " " + count.getValue())
-                        .collect(Collectors.joining(", "))
-                        .toLowerCase(Locale.ROOT)
-                        .replace('_', '-');
+                + counts;
     }
 
     @Override

@@ -4,11 +4,10 @@ package dev.quorate.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
-import java.util.EnumSet;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,18 +18,13 @@ final class AutopilotSimulationTest {
 
     @Test
     void findsNoViolationWithOneSeed() {
-        assertThat(run(TestSeed.VALUE)).isNotEmpty();
+        assertThat(run(TestSeed.VALUE).occurred()).isNotEmpty();
     }
 
-    /** Any change of the code changes the history of a seed, so the test goes on until it has seen everything. */
     @Test
     @Tag("slow")
     void findsNoViolationWithEachFaultAndOutcome() {
-        Set<Kind> missing = EnumSet.allOf(Kind.class);
-        for (int i = 0; i < SEEDS || (i < SEEDS_MAX && !missing.isEmpty()); i++) {
-            missing.removeAll(run(TestSeed.VALUE + i));
-        }
-        assertThat(missing).isEmpty();
+        Tally.requireEach(Kind.class, SEEDS, SEEDS_MAX, AutopilotSimulationTest::run);
     }
 
     /** Few of the random runs get this far, and only some of them lose the seed at the worst moment. */
@@ -49,10 +43,10 @@ final class AutopilotSimulationTest {
     }
 
     /** Returns the faults and outcomes that occurred. */
-    private static Set<Kind> run(long seed) {
+    private static Tally<Kind> run(long seed) {
         try (AutopilotSimulation simulation = new AutopilotSimulation(seed)) {
             simulation.run(20_000);
-            return simulation.occurred();
+            return simulation.tally();
         } catch (Violation e) {
             throw new AssertionError("dev/test/simulate --seed " + seed + " --profile autopilot", e);
         }

@@ -7,6 +7,7 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.recipe.Claim;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +31,7 @@ final class Holds {
     }
 
     private final ServerWorld world;
-    private final Tally tally;
+    private final Tally<RecipeEvent> tally;
     private final List<Hold> valid = new ArrayList<>();
     private final List<Hold> over = new ArrayList<>(); // until their keys are revoked
     // Iteration order of the next five must not matter.
@@ -42,7 +43,7 @@ final class Holds {
     private int claims;
     private long checkedRevision = 1;
 
-    Holds(ServerWorld world, Tally tally) {
+    Holds(ServerWorld world, Tally<RecipeEvent> tally) {
         this.world = world;
         this.tally = tally;
     }
@@ -73,15 +74,16 @@ final class Holds {
                 queue);
         if (!isEvicted(key)) {
             Long last = tokens.put(name, key.createRevision());
+            tally.countIf(RecipeEvent.TOKENS_COMPARED, last != null);
             app.require(last == null || last < key.createRevision(), "fencing tokens only grow", key, last);
         }
         if (!leases.add(key.lease())) {
-            tally.count(Tally.Kind.LEASE_REUSED);
+            tally.count(RecipeEvent.LEASE_REUSED);
         }
         valid.add(new Hold(app, name, claim));
-        tally.count(app.isRemote() ? Tally.Kind.REMOTE_HOLD : Tally.Kind.EMBEDDED_HOLD);
+        tally.count(app.isRemote() ? RecipeEvent.REMOTE_HOLD : RecipeEvent.EMBEDDED_HOLD);
         if (revision > key.createRevision()) {
-            tally.count(Tally.Kind.HOLD_AFTER_WAIT);
+            tally.count(RecipeEvent.HOLD_AFTER_WAIT);
         }
     }
 
@@ -93,7 +95,8 @@ final class Holds {
                 app.services.kv().txn(new TxnRequest(List.of(claim.guard()), List.of(put), List.of())),
                 (response, failure) -> {
                     if (failure == null) {
-                        tally.count(response.succeeded() ? Tally.Kind.GUARDED_WRITE : Tally.Kind.GUARDED_WRITE_REFUSED);
+                        tally.count(
+                                response.succeeded() ? RecipeEvent.GUARDED_WRITE : RecipeEvent.GUARDED_WRITE_REFUSED);
                     }
                 });
     }
@@ -104,7 +107,7 @@ final class Holds {
         if (!keys.isEmpty()) {
             KeyValue key = keys.get(world.dice(keys.size()));
             evicted.add(key.lease());
-            tally.count(Tally.Kind.EVICTION);
+            tally.count(RecipeEvent.EVICTION);
             var unused = world.dice(2) == 0
                     ? member.services().leases().revoke(key.lease())
                     : member.services().kv().deleteRange(DeleteRangeRequest.of(KeyRange.single(key.key())));
@@ -119,7 +122,8 @@ final class Holds {
         valid.removeIf(hold -> hold.app().process.isDead() || (!hold.claim().isHeld() && over.add(hold)));
         Map<String, Hold> holders = new HashMap<>();
         for (Hold hold : valid) {
-            if (!isEvicted(hold.claim().key())) {
+            if (tally.applies(
+                    RecipeEvent.EXCLUSION_CHECKED, !isEvicted(hold.claim().key()))) {
                 Hold other = holders.put(hold.name(), hold);
                 hold.app().require(other == null, "no two holds of a name are valid at one time", hold, other);
                 hold.app().require(exists(hold.claim().key()), "a hold ends before its lease expires", hold);

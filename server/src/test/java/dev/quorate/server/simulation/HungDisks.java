@@ -4,6 +4,7 @@ package dev.quorate.server.simulation;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.raft.simulation.FairElections;
+import dev.quorate.server.simulation.ServerRules.Check;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -197,6 +198,7 @@ final class HungDisks {
             } else {
                 fairElections.end();
             }
+            world.rules().tally.count(Check.HUNG_DISK);
             world.rules()
                     .require(
                             now - read < SILENCE_NANOS_MAX && now - written < SILENCE_NANOS_MAX,

@@ -19,6 +19,7 @@ import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import dev.quorate.raft.simulation.Chance;
+import dev.quorate.server.simulation.ServerRules.Check;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -212,6 +213,7 @@ final class KvClients {
         if (answer.succeeded()) {
             wrote(process, revision, floor, key, value);
         } else {
+            rules.tally.count(Check.FAILED_COMPARISON);
             require(
                     revision >= floor,
                     "a transaction sees every revision observed before it started",
@@ -317,6 +319,7 @@ final class KvClients {
 
     private void hashed(ServerProcess process, HashKvResponse answer) {
         Integer known = hashes.putIfAbsent(new HashOf(answer.hashRevision(), answer.compactRevision()), answer.hash());
+        rules.tally.countIf(Check.EQUAL_HASHES, known != null);
         require(
                 known == null || known == answer.hash(),
                 "all members compute the same hash of a revision",
@@ -339,6 +342,7 @@ final class KvClients {
     /** Checks at the end that no rejected write was applied. */
     void finish() {
         for (Bytes value : rejected) {
+            rules.tally.countIf(Check.REJECTED_WRITE, !rules.isRepeated(value));
             require(!revisions.isWritten(value), "a rejected write is never applied", value);
         }
     }

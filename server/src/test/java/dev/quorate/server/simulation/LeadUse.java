@@ -28,13 +28,13 @@ final class LeadUse implements Use {
     private CompletionStage<?> run(Claim claim) {
         app.require(term == null, "a leader task never runs twice in one client");
         holds.acquired(app, NAME, claim);
-        app.tally.count(Tally.Kind.TERM);
+        app.tally.count(RecipeEvent.TERM);
         term = claim;
         hasLed = true;
         CompletableFuture<Void> returned = new CompletableFuture<>();
         app.process.after(LockUse.workMillis(app), () -> {
             if (claim.lost().isDone()) {
-                app.tally.count(Tally.Kind.TERM_LOST);
+                app.tally.count(RecipeEvent.TERM_LOST);
             }
             term = null;
             if (app.world.dice(4) == 0) {

@@ -9,6 +9,7 @@ import dev.quorate.api.model.LeaseTimeToLiveResponse;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.LeaseRecord;
+import dev.quorate.server.simulation.ServerRules.Check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -147,6 +148,7 @@ final class LeaseClients {
     }
 
     private void check(ServerProcess process, Held lease) {
+        world.rules().tally.countIf(Check.LEASE_EXPIRY, !lease.revoking && lease.isOver());
         world.rules()
                 .require(
                         lease.revoking || lease.endedNanos >= lease.safeNanos,
@@ -171,6 +173,7 @@ final class LeaseClients {
                         if (world.rules().isGrantRepeated(lease.id)) {
                             return;
                         }
+                        world.rules().tally.count(Check.LEASE_RENEWAL);
                         long late = asked - OVERLAP_NANOS;
                         world.rules()
                                 .require(
@@ -260,6 +263,7 @@ final class LeaseClients {
         if (lease == null || lease.isOver()) {
             return;
         }
+        world.rules().tally.count(Check.LEASE_KEYS);
         world.rules()
                 .require(
                         expected.equals(answer.keys()),

@@ -74,9 +74,9 @@ final class LockUse implements Use {
                     "a holder learns of a loss, and of no other end",
                     held,
                     timely);
-            app.tally.count(held ? Tally.Kind.HOLD_RELEASED : Tally.Kind.HOLD_LOST);
+            app.tally.count(held ? RecipeEvent.HOLD_RELEASED : RecipeEvent.HOLD_LOST);
         } else {
-            app.tally.count(Tally.Kind.WAIT_ABANDONED);
+            app.tally.count(RecipeEvent.WAIT_ABANDONED);
         }
         app.when(claim.revoked(), (nothing, failure) -> {
             ended = true;

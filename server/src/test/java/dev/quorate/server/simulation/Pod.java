@@ -19,7 +19,7 @@ final class Pod {
     String url;
     InitialCluster seeds;
     boolean seed;
-    boolean becomesSeed; // was a learner until its last change of the settings
+    boolean becomesSeed; // was a learner until its last change of the settings, and has not voted since
     InstanceDirectory directory;
     String token = TOKEN;
     long startMillis; // of the next process

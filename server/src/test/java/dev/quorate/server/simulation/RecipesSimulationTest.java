@@ -3,10 +3,9 @@ package dev.quorate.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
-import java.util.EnumSet;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,25 +16,20 @@ final class RecipesSimulationTest {
 
     @Test
     void findsNoViolationWithOneSeed() {
-        assertThat(run(TestSeed.VALUE)).isNotEmpty();
+        assertThat(run(TestSeed.VALUE).occurred()).isNotEmpty();
     }
 
-    /** Any change of the code changes the history of a seed, so the test goes on until it has seen everything. */
     @Test
     @Tag("slow")
     void findsNoViolationWithEachFaultAndOutcome() {
-        Set<Tally.Kind> missing = EnumSet.allOf(Tally.Kind.class);
-        for (int i = 0; i < SEEDS || (i < SEEDS_MAX && !missing.isEmpty()); i++) {
-            missing.removeAll(run(TestSeed.VALUE + i));
-        }
-        assertThat(missing).isEmpty();
+        Tally.requireEach(RecipeEvent.class, SEEDS, SEEDS_MAX, RecipesSimulationTest::run);
     }
 
     /** Returns the faults and outcomes that occurred. */
-    private static Set<Tally.Kind> run(long seed) {
+    private static Tally<RecipeEvent> run(long seed) {
         try (ServerSimulation simulation = ServerSimulation.withRecipes(seed)) {
             simulation.run(20_000);
-            return simulation.tally().occurred();
+            return simulation.tally();
         } catch (Violation e) {
             throw new AssertionError("dev/test/simulate --seed " + seed + " --profile recipes", e);
         }

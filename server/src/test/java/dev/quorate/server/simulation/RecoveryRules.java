@@ -231,7 +231,9 @@ final class RecoveryRules {
 
     /** Called with the keys that a read has found. */
     void serves(InstanceProcess process, Set<Bytes> keys) {
-        rules.require(!world.isWhole() || keys.containsAll(owed), PROGRESS, process, owed.size());
+        if (world.tally().applies(Kind.OWED_WRITES_CHECKED, owesWrites() && world.isWhole())) {
+            rules.require(keys.containsAll(owed), PROGRESS, process, owed.size());
+        }
     }
 
     // ---------------------------------------------------------------- rule 10
@@ -265,6 +267,7 @@ final class RecoveryRules {
         Long call = dataCallMillis.get(founder);
         rules.require(call == null || world.millis() - call > 5 * ELECTION_MILLIS, KNOWN_DATA, "it was called");
         boolean calm = world.network.faultMillis() < founder.startMillis - 4 * ELECTION_MILLIS;
+        world.tally().countIf(Kind.CALM_BOOTSTRAP_CHECKED, calm);
         for (Pod pod : world.pods) {
             boolean listed = founders.stream().anyMatch(member -> member.id() == pod.directory.memberId());
             rules.require(!listed || pod.backups.stream().allMatch(kept), KNOWN_DATA, pod, "has a backup");

@@ -27,7 +27,7 @@ final class RegistrationUse implements Use {
     public void check() {
         boolean exists = holds.exists(key);
         if (exists && missing) {
-            app.tally.count(Tally.Kind.REGISTRATION_RETURNED);
+            app.tally.count(RecipeEvent.REGISTRATION_RETURNED);
         }
         existed |= exists;
         missing = existed && !exists;

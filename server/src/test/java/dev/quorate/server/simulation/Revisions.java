@@ -4,6 +4,7 @@ package dev.quorate.server.simulation;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.server.simulation.ServerRules.Check;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -65,7 +66,9 @@ final class Revisions {
         if (!row.tombstone() && KvClients.ALL.contains(key)) { // only these have unique values
             Bytes value = row.kv().value();
             Long before = byValue.put(value, row.main());
-            rules.require(before == null || rules.isRepeated(value), "a write is applied once", member, row, before);
+            if (rules.tally.applies(Check.APPLIED_ONCE, !rules.isRepeated(value))) {
+                rules.require(before == null, "a write is applied once", member, row, before);
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.raft.simulation.Rules;
 import dev.quorate.raft.simulation.Violation;
 import dev.quorate.raft.spi.Entry;
@@ -23,6 +24,21 @@ import org.jspecify.annotations.Nullable;
  * commands the network has duplicated.
  */
 final class ServerRules implements Rules {
+    /** The conditional rules of the clients in the profile {@code server}. */
+    enum Check {
+        APPLIED_ONCE,
+        EQUAL_HASHES,
+        FAILED_COMPARISON,
+        REJECTED_WRITE,
+        LEASE_EXPIRY,
+        LEASE_RENEWAL,
+        LEASE_KEYS,
+        WATCH_COMPACTED,
+        WATCH_PROGRESS,
+        HUNG_DISK
+    }
+
+    final Tally<Check> tally = new Tally<>(Check.class);
     private final Set<Bytes> repeated = new HashSet<>(); // values of duplicated writes; iteration order must not matter
     private final Set<Long> repeatedGrants = new HashSet<>(); // lease ids of duplicated grants
     private @Nullable Violation first;

@@ -2,6 +2,7 @@
 package dev.quorate.server.simulation;
 
 import dev.quorate.api.model.Member;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.raft.simulation.Partitions;
 import dev.quorate.raft.simulation.RandomIds;
 import dev.quorate.raft.simulation.SimulatedHost;
@@ -52,7 +53,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
     private final List<ServerMember> all = new ArrayList<>();
     private final ServerRules rules = new ServerRules();
     private final WrongWrite wrongWrite = new WrongWrite(rules);
-    private final Tally tally = new Tally();
+    private final Tally<RecipeEvent> tally = new Tally<>(RecipeEvent.class);
     private final Revisions revisions = new Revisions(rules);
     private final SimulatedNetwork network = new SimulatedNetwork(this, rules, members);
     private final Partitions partitions = new Partitions(this, network);
@@ -195,7 +196,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         return hash;
     }
 
-    Tally tally() {
+    Tally<RecipeEvent> tally() {
         return tally;
     }
 
@@ -254,7 +255,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
     public void crashed(ServerProcess process) {
         note(8, process.memberId());
         process.host().crash(this);
-        tally.count(Tally.Kind.MEMBER_CRASH);
+        tally.count(RecipeEvent.MEMBER_CRASH);
     }
 
     @Override
@@ -511,7 +512,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
             case 0 -> {
                 if (partitioned) {
                     partitions.change(all);
-                    tally.count(Tally.Kind.PARTITION);
+                    tally.count(RecipeEvent.PARTITION);
                 }
             }
             case 1, 2 -> network.heal();
@@ -562,7 +563,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         }
         if (!resumes) {
             member.paused(true);
-            tally.count(Tally.Kind.MEMBER_PAUSE);
+            tally.count(RecipeEvent.MEMBER_PAUSE);
         }
     }
 
@@ -582,7 +583,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
             member.stop(this);
         } else if (dice < 14) {
             member.crash(this);
-            tally.count(Tally.Kind.MEMBER_CRASH);
+            tally.count(RecipeEvent.MEMBER_CRASH);
         }
     }
 

@@ -4,8 +4,10 @@ package dev.quorate.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.model.LeaseGrantRequest;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
+import dev.quorate.server.simulation.ServerRules.Check;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,17 +27,21 @@ final class ServerSimulationTest {
 
     @Test
     void findsNoViolationWithOneSeed() {
-        findsNoViolation(TestSeed.VALUE);
+        run(TestSeed.VALUE);
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Test
     @Tag("slow")
-    void findsNoViolation(long seed) {
+    void findsNoViolation() {
+        Tally.requireEach(Check.class, 6, 60, ServerSimulationTest::run);
+    }
+
+    private static Tally<Check> run(long seed) {
         try (ServerSimulation simulation = new ServerSimulation(seed)) {
             simulation.run(EVENTS);
             assertThat(simulation.kv().acknowledged()).isGreaterThan(20);
             assertThat(simulation.watches().received()).isGreaterThan(20);
+            return simulation.rules().tally;
         } catch (Violation e) {
             throw new AssertionError("dev/test/simulate --seed " + seed + " --profile server", e);
         }

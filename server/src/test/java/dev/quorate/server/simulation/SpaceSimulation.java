@@ -7,20 +7,19 @@ import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.simulation.Violation;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -49,7 +48,12 @@ final class SpaceSimulation implements Clock {
         FOREIGN_FILE,
         COMPACTION,
         ALARM,
-        LEARNER_STOP
+        LEARNER_STOP,
+        // Conditional rules.
+        LEARNER_WRITE_CHECKED,
+        HISTORY_CHECKED,
+        COMPACTION_CAUSE_CHECKED,
+        FULL_LEARNER_CHECKED
     }
 
     private record Proposal(SpaceMember proposer, boolean leads, Bytes command) {}
@@ -60,7 +64,7 @@ final class SpaceSimulation implements Clock {
     private final List<SpaceMember> members = new ArrayList<>();
     private final List<Entry> log = new ArrayList<>();
     private final Queue<Proposal> proposals = new ArrayDeque<>();
-    private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
+    private final Tally<Kind> counts = new Tally<>(Kind.class);
     private final TreeMap<Long, Long> writtenAt = new TreeMap<>(Map.of(0L, 0L)); // bytes, by revision
     private final Map<SpaceMember, Long> hadSpaceNanos = new HashMap<>();
     private SpaceMember leader;
@@ -110,12 +114,12 @@ final class SpaceSimulation implements Clock {
         return counts + ", entries " + log.size();
     }
 
-    Set<Kind> occurred() {
-        return counts.keySet();
+    Tally<Kind> tally() {
+        return counts;
     }
 
     private void count(Kind kind) {
-        counts.merge(kind, 1, Integer::sum);
+        counts.count(kind);
     }
 
     private void disturb() {
@@ -159,7 +163,8 @@ final class SpaceSimulation implements Clock {
         through.catchUp();
         CompletableFuture<?> put = through.member().services().kv().put(PutRequest.of(key, value));
         check(
-                !put.isCompletedExceptionally() || alarm || through.voter,
+                !counts.applies(Kind.LEARNER_WRITE_CHECKED, !alarm && !through.voter)
+                        || !put.isCompletedExceptionally(),
                 "a learner refuses no write that the voters accept",
                 through);
         long before = revision();
@@ -220,11 +225,15 @@ final class SpaceSimulation implements Clock {
         writtenAtCount = written;
         check(compaction.leads(), "only the leader compacts", compaction.proposer());
         check(
-                nanos - writeNanos < SECOND || nanos - alarmNanos < SECOND,
+                !counts.applies(Kind.COMPACTION_CAUSE_CHECKED, nanos - alarmNanos >= SECOND)
+                        || nanos - writeNanos < SECOND,
                 "a restart or an election alone discards no history");
         long kept = written
                 - Objects.requireNonNull(writtenAt.floorEntry(compacted)).getValue();
-        check(growing || kept > GENERATION_MAX / 4, "history is discarded only if that can free space", kept);
+        check(
+                !counts.applies(Kind.HISTORY_CHECKED, !growing) || kept > GENERATION_MAX / 4,
+                "history is discarded only if that can free space",
+                kept);
     }
 
     private void checkSpace(SpaceMember member) {
@@ -237,6 +246,7 @@ final class SpaceSimulation implements Clock {
         } else if (!member.isUp() || alarm || (member.free() > 8 * MIB && member.used <= member.quota)) {
             hadSpaceNanos.put(member, nanos);
         } else {
+            count(Kind.FULL_LEARNER_CHECKED);
             check(nanos - hadSpaceNanos.getOrDefault(member, 0L) < 30 * SECOND, "a full learner stops", member);
         }
     }

@@ -6,12 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
 import dev.quorate.server.simulation.SpaceSimulation.Kind;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -23,25 +22,21 @@ final class SpaceSimulationTest {
 
     @Test
     void findsNoViolationWithOneSeed() {
-        assertThat(run(TestSeed.VALUE)).isNotEmpty();
+        assertThat(run(TestSeed.VALUE).occurred()).isNotEmpty();
     }
 
     @Test
     @Tag("slow")
     void findsNoViolationWithEachFaultAndOutcome() {
-        Set<Kind> missing = EnumSet.allOf(Kind.class);
-        for (int i = 0; i < SEEDS; i++) {
-            missing.removeAll(run(TestSeed.VALUE + i));
-        }
-        assertThat(missing).isEmpty();
+        Tally.requireEach(Kind.class, SEEDS, 10 * SEEDS, SpaceSimulationTest::run);
     }
 
     /** Returns the faults and outcomes that occurred. */
-    private static Set<Kind> run(long seed) {
+    private static Tally<Kind> run(long seed) {
         SpaceSimulation simulation = new SpaceSimulation(seed);
         try {
             simulation.run(20_000);
-            return simulation.occurred();
+            return simulation.tally();
         } catch (Violation e) {
             throw new AssertionError("dev/test/simulate --seed " + seed + " --profile space", e);
         }

@@ -59,7 +59,7 @@ final class ViewUse implements Use {
                     .count();
         }
         app.tally.count(
-                delivered > 0 && events.size() < changes ? Tally.Kind.VIEW_LISTED_AGAIN : Tally.Kind.VIEW_CHANGE);
+                delivered > 0 && events.size() < changes ? RecipeEvent.VIEW_LISTED_AGAIN : RecipeEvent.VIEW_CHANGE);
         delivered = revision;
         listening = WatchUse.work(app);
         return listening;
@@ -104,7 +104,7 @@ final class ViewUse implements Use {
                     wanted,
                     failure);
             if (failure == null) {
-                app.tally.count(Tally.Kind.VIEW_AWAITED);
+                app.tally.count(RecipeEvent.VIEW_AWAITED);
             }
         });
     }

@@ -7,6 +7,7 @@ import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.server.simulation.ServerRules.Check;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,7 @@ final class WatchClients {
                 created = true;
                 next = next == 0 ? revision + 1 : next;
             } else if (answer.canceled()) {
+                world.rules().tally.count(Check.WATCH_COMPACTED);
                 world.rules()
                         .require(
                                 next < answer.compactRevision()
@@ -83,6 +85,7 @@ final class WatchClients {
                 next = answer.compactRevision();
             } else if (answer.events().isEmpty()) {
                 Revisions.Row missed = nextRow(0);
+                world.rules().tally.count(Check.WATCH_PROGRESS);
                 world.rules()
                         .require(
                                 missed == null || missed.main() > revision,

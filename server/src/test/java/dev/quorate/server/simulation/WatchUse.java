@@ -55,7 +55,7 @@ final class WatchUse implements Use {
                 next,
                 revision,
                 events);
-        events.forEach(event -> app.tally.count(Tally.Kind.WATCH_CHANGE));
+        events.forEach(event -> app.tally.count(RecipeEvent.WATCH_CHANGE));
         next = revision + 1;
         listening = work(app);
         return listening;
@@ -95,7 +95,7 @@ final class WatchUse implements Use {
                 next,
                 failure);
         if (compacted) {
-            app.tally.count(Tally.Kind.WATCH_COMPACTED);
+            app.tally.count(RecipeEvent.WATCH_COMPACTED);
         }
     }
 

@@ -15,6 +15,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.server.offline.SnapshotKeys;
 import dev.quorate.tests.harness.Program;
 import java.nio.file.Files;
@@ -43,6 +44,13 @@ final class RollbackModel {
     private static final KeyRange ALL = KeyRange.prefix(Bytes.EMPTY);
     private static final KeyRange PREFIX = KeyRange.prefix(Bytes.utf8("p"));
 
+    /** The checks that a round may skip. */
+    private enum Step {
+        ROLLBACK,
+        UNDO
+    }
+
+    private final Tally<Step> checked = new Tally<>(Step.class);
     private final Services server;
     private final String endpoint;
     private final Path work;
@@ -83,7 +91,8 @@ final class RollbackModel {
     }
 
     void run(int rounds) {
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 0; round < rounds || checked.occurred().size() < Step.values().length; round++) {
+            assertThat(round).as("rounds, with the checks %s", checked).isLessThan(5 * rounds);
             where = "-Dquorate.seed=" + seed + ", round " + round;
             round(work.resolve(round + ".db"), work.resolve(round + ".plan"));
         }
@@ -133,7 +142,7 @@ final class RollbackModel {
                 wanted.compute(key, (any, old) -> source.get(key));
             }
         }
-        check("rollback", before, wanted, before);
+        check(Step.ROLLBACK, before, wanted, before);
         if (Files.exists(plan)
                 && !new InProcessCtl(endpoint)
                         .run("rollback --undo " + plan, "")
@@ -143,7 +152,7 @@ final class RollbackModel {
             while (!attempt("rollback --undo " + plan, () -> true)) {
                 assertThat(plan).exists();
             }
-            check("undo", wanted, before, before);
+            check(Step.UNDO, wanted, before, before);
         }
     }
 
@@ -155,8 +164,8 @@ final class RollbackModel {
         return state == null ? null : state.value();
     }
 
-    private void check(String step, Map<Bytes, KeyValue> from, Map<Bytes, KeyValue> to, Map<Bytes, KeyValue> original) {
-        if (inDoubt) {
+    private void check(Step step, Map<Bytes, KeyValue> from, Map<Bytes, KeyValue> to, Map<Bytes, KeyValue> original) {
+        if (!checked.applies(step, !inDoubt)) {
             return;
         }
         Map<Bytes, KeyValue> now = read();
