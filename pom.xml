@@ -79,14 +79,14 @@
     <bcrypt.version>0.10.2</bcrypt.version>
     <jose4j.version>0.9.7</jose4j.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <grpc.version>1.83.1</grpc.version>
+    <grpc.version>1.85.1</grpc.version>
     <h2.version>2.4.240</h2.version>
-    <jna.version>5.18.1</jna.version>
+    <jna.version>5.19.1</jna.version>
     <jackson.version>2.23.1</jackson.version>
     <jagged.version>1.0.0</jagged.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jimfs.version>1.3.0</jimfs.version>
-    <jline.version>4.5.0</jline.version>
+    <jline.version>4.6.0</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -131,9 +131,9 @@
   <dependencyManagement>
     <dependencies>
       <!-- Transitive dependencies for which grpc-java, Vert.x and jetcd request different versions. -->
-      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.14.0</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.50.0</version></dependency>
-      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.6.0-jre</version></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
       <dependency><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId><version>3.1</version></dependency>
 
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
