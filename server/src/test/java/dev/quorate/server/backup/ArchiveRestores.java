@@ -88,7 +88,13 @@ final class ArchiveRestores {
                 : between(
                         span.first().millis(),
                         Math.max(span.first().millis(), span.last().millis()));
-        follow(location, () -> checkTime(location, millis, fetch(location, any -> any.atTime(null, millis))), 0);
+        restoreTime(location, millis);
+        if (world.wrongClocks) { // no skew excuses a write that is missing a day later
+            restoreTime(location, BackupModel.START + world.nowMillis + 86_400_000);
+        }
+        if (all.spans().size() > 1) { // the retention may have deleted the backups of that moment
+            restoreTime(location, all.spans().get(1).first().millis() - 1);
+        }
 
         long revision = between(span.first().revision(), span.last().revision());
         boolean sound =
@@ -102,6 +108,10 @@ final class ArchiveRestores {
         if (world.oneIn(3)) {
             bootstrap(world.oneIn(2) ? world.leader().cluster.log.site : world.random.nextInt(2));
         }
+    }
+
+    private void restoreTime(ArchiveLocation location, long millis) throws IOException {
+        follow(location, () -> checkTime(location, millis, fetch(location, any -> any.atTime(null, millis))), 0);
     }
 
     private long between(long first, long last) {
