@@ -101,6 +101,7 @@ final class BackupCommands {
             table.writeBoxed(console.out());
         }
         timelines.faults().forEach(fault -> console.out().println("fault: " + fault));
+        timelines.outvoted().forEach(backup -> console.out().println("warning: " + backup));
         timelines.others().forEach(other -> console.out().println("note: " + other));
     }
 
@@ -121,6 +122,8 @@ final class BackupCommands {
         timelines.faults().forEach(out::textValue);
         out.close("]").name("others").open("[");
         timelines.others().forEach(out::textValue);
+        out.close("]").name("outvoted").open("[");
+        timelines.outvoted().forEach(out::textValue);
         out.close("]").close("}").endLine();
     }
 

@@ -105,6 +105,10 @@ final class BackupRestore {
             LogMark reached = write(timelines, point, file, scratch);
             if (!timelines.faults().isEmpty()) {
                 throw new ExitException(ExitException.FAILED, String.join("; ", timelines.faults()));
+            } else if (point.isOutvoted()) {
+                throw new ExitException(
+                        ExitException.FAILED,
+                        "this state may have the data of an outvoted member; \"quoratectl backup list\" shows the others");
             }
             String result = cluster == null
                     ? "not compared with the cluster, since --endpoints is not given"
@@ -182,6 +186,7 @@ final class BackupRestore {
                 failuresMax = FAILURES_MAX;
                 RestorePoint point = choose(timelines);
                 timelines.others().forEach(this::warn); // they may have later writes
+                point.warning().ifPresent(this::warn);
                 Path scratch = Files.createTempDirectory(parent, "quorate-fetch-");
                 try {
                     console.user().onEnd(() -> {

@@ -11,6 +11,7 @@ import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.UrlLists;
+import dev.quorate.server.offline.BackupFetch;
 import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,6 +70,7 @@ final class SnapshotRestoreCommand {
             throw new ExitException(ExitException.FAILED, "open " + file + ": no such file or directory");
         }
         Failures.report("", "", () -> {
+            BackupFetch.warningFor(file).ifPresent(text -> console.err().println("warning: " + text));
             Progress progress = new Progress(console, "restore");
             long fileBytes = Files.size(file);
             SnapshotRestore restore = SnapshotRestore.of(file, target)

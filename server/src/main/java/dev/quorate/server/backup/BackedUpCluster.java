@@ -3,8 +3,10 @@ package dev.quorate.server.backup;
 
 import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.server.backup.state.BackupOwner;
+import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.io.TimelineExchange;
+import java.util.List;
 
 /** The cluster as the scheduled backups see it. The running member implements it. Thread-safe. */
 interface BackedUpCluster extends TimelineExchange.Cluster {
@@ -14,6 +16,14 @@ interface BackedUpCluster extends TimelineExchange.Cluster {
     Lineage lineage();
 
     BackupOwner owner();
+
+    /** Returns the verdicts that stand, and the latest that have ended. Does not block. */
+    List<Verdict> verdicts();
+
+    /** Returns whether the data of this member is known to be wrong. */
+    default boolean isOutvoted() {
+        return verdicts().stream().anyMatch(verdict -> verdict.stands() && verdict.member() == memberId());
+    }
 
     /** Opens a snapshot of this member, whose last chunk is its hash. Blocks. The caller closes it. */
     SnapshotStream snapshot();

@@ -30,6 +30,8 @@ import dev.quorate.server.timeline.TimelineId;
 import dev.quorate.server.timeline.TimelineState;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,10 +40,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +58,9 @@ public final class BackupCatalog {
     final RestoreContext context;
     /** The records of the last listing, by their objects. So a periodic check reads only names. */
     private final Map<Item, Entry> cache = new ConcurrentHashMap<>();
+
+    private final Predicate<KnownSnapshot> outvoted;
+    private volatile Set<String> markers = Set.of(); // of the last listing
 
     /**
      * A backup in a listing.
@@ -92,6 +99,10 @@ public final class BackupCatalog {
 
         boolean isClean() {
             return origin() != null && !latest().content().corrupt();
+        }
+
+        boolean isOutvoted() {
+            return known != null && known.isOutvoted();
         }
 
         /** Returns whether the log archive may continue this backup. */
@@ -136,6 +147,12 @@ public final class BackupCatalog {
     }
 
     BackupCatalog(BackupStore store, RestoreContext context) {
+        this(store, context, backup -> false);
+    }
+
+    /** @param outvoted tells which backups an outvoted member has written, in addition to those with a marker */
+    BackupCatalog(BackupStore store, RestoreContext context, Predicate<KnownSnapshot> outvoted) {
+        this.outvoted = outvoted;
         this.context = context;
         this.store = store;
     }
@@ -167,6 +184,7 @@ public final class BackupCatalog {
         Map<String, Item> items = new TreeMap<>();
         context.retry(store::list).forEach(item -> items.put(item.name(), item));
         cache.keySet().removeIf(record -> !record.equals(items.get(record.name())));
+        markers = items.keySet().stream().filter(BackupName::isMarker).collect(Collectors.toSet());
         return items;
     }
 
@@ -252,6 +270,41 @@ public final class BackupCatalog {
     void addTimelineRecord(BackupContent content, BackupOrigin origin) throws IOException {
         KnownSnapshot record = new KnownSnapshot("", Kind.LOG, content, origin);
         store.putRecord(BackupName.recordOf(record.timelineId()), Checksums.append(record.encode()));
+    }
+
+    /** Writes a marker, unless the last listing had it. */
+    void addMarker(String name) throws IOException {
+        try {
+            if (!markers.contains(name)) {
+                store.putRecord(name, Bytes.EMPTY);
+            }
+        } catch (FileAlreadyExistsException e) {
+            // Another member has written it at the same time.
+        }
+    }
+
+    /** Returns the markers of a member in the last listing; for 0, those of all members. */
+    List<String> markersOf(TimelineId timeline, long member) {
+        return markers.stream()
+                .filter(name -> name.startsWith(BackupName.markerOf(timeline, member)))
+                .toList();
+    }
+
+    /**
+     * Returns the backup from which to restore the state of a backup. If an outvoted member has written it, an earlier
+     * backup and the log may lead to the same entry with the right data.
+     */
+    static Entry sourceOf(Entry backup, List<Entry> backups, List<SegmentName> log) {
+        if (!backup.isOutvoted() || !backup.isBase()) {
+            return backup;
+        }
+        return basesOf(backups, backup.timelineId()).stream()
+                .filter(other -> !other.isOutvoted() && other.index() <= backup.index())
+                .findFirst()
+                .filter(other -> SegmentName.reach(other.mark(), SegmentName.chain(log, other.index()))
+                                .index()
+                        >= backup.index())
+                .orElse(backup);
     }
 
     static List<KnownSnapshot> records(List<Entry> entries) {
@@ -348,7 +401,11 @@ public final class BackupCatalog {
                 cache.put(listed, read);
             }
         }
-        return new Entry(item, read.known, read.error);
+        KnownSnapshot known = read.known;
+        if (known != null && (markers.contains(BackupName.markerOf(item.name())) || outvoted.test(known))) {
+            known = known.asOutvoted();
+        }
+        return new Entry(item, known, read.error);
     }
 
     private Entry readRecord(Item item) throws IOException {
@@ -397,6 +454,13 @@ public final class BackupCatalog {
     /** Deletes the record last: a backup without one could look like that of another cluster. */
     void delete(String name) throws IOException {
         store.delete(name);
+        deleteRecord(name);
+    }
+
+    private void deleteRecord(String name) throws IOException {
+        if (markers.contains(BackupName.markerOf(name))) {
+            store.delete(BackupName.markerOf(name));
+        }
         store.delete(BackupName.recordOf(name));
     }
 
@@ -411,7 +475,7 @@ public final class BackupCatalog {
     void deleteUnusedRecords(Predicate<KnownSnapshot> own) throws IOException {
         for (Entry missing : missing()) {
             if (missing.known != null && own.test(missing.known)) {
-                store.delete(BackupName.recordOf(missing.name()));
+                deleteRecord(missing.name());
             }
         }
     }
@@ -425,7 +489,7 @@ public final class BackupCatalog {
         Entry entry = catalog.entry(new Item(name, 0, 0), null);
         if (entry.lacksRecord()
                 || (entry.known != null && entry.checksum().equals(catalog.store.checksumOf(name, file)))) {
-            return entry.known;
+            return entry.known != null && isMarked(real) ? entry.known.asOutvoted() : entry.known;
         }
         Logs.of(BackupCatalog.class)
                 .atWarn()
@@ -433,6 +497,12 @@ public final class BackupCatalog {
                 .addKeyValue("error", entry.known == null ? entry.error : "the record describes another file")
                 .log("ignoring the record of a backup");
         return null;
+    }
+
+    /** Returns whether a marker beside a file says that an outvoted member may have written it. */
+    public static boolean isMarked(Path file) throws IOException {
+        Path real = file.toRealPath();
+        return Files.exists(real.resolveSibling(BackupName.markerOf(String.valueOf(real.getFileName()))));
     }
 
     /** Reads all keys of an open file that an operator has named, or else its record. */

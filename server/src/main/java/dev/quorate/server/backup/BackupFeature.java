@@ -14,6 +14,7 @@ import dev.quorate.server.backup.segment.LogSource;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.feature.FeatureHost;
 import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.feature.RestoredMember;
@@ -138,6 +139,11 @@ public final class BackupFeature implements MemberFeature {
         @Override
         public long clusterId() {
             return member.settings().clusterId();
+        }
+
+        @Override
+        public List<Verdict> verdicts() {
+            return member.verdicts();
         }
 
         @Override

@@ -3,6 +3,8 @@ package dev.quorate.server.backup;
 
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.config.BackupConfig;
 import dev.quorate.server.timeline.io.TimelineExchange;
 import java.util.concurrent.Executor;
@@ -21,6 +23,18 @@ record BackupHost(
         Metrics metrics,
         Executor worker,
         long electionNanos) {
+    /** Returns whether a verdict concerns a backup. Any member may have written one whose record names none. */
+    boolean isOutvoted(KnownSnapshot backup) {
+        BackupOrigin origin = backup.origin();
+        return origin != null
+                && exchange.held().is(backup.timelineId())
+                && cluster.verdicts().stream()
+                        .filter(verdict -> backup.position().index() < verdict.until())
+                        .anyMatch(verdict -> origin.writer().member() == 0
+                                ? backup.content().currentIds().contains(verdict.member())
+                                : origin.writer().member() == verdict.member());
+    }
+
     /** Returns the retention as of now. */
     BackupRetention retention() {
         return new BackupRetention(

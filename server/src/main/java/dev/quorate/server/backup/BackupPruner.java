@@ -31,15 +31,23 @@ final class BackupPruner {
     private static final int NAMES_MAX = 20;
 
     private final BackupCatalog catalog;
-    private final long memberId;
+    private final BackedUpCluster cluster;
     private final Map<Item, Entry> unrecorded = new HashMap<>(); // so that each file's keys are read once
     private Set<String> reported = Set.of();
     private boolean refused;
     private String failure = "";
 
-    BackupPruner(BackupCatalog catalog, long memberId) {
+    BackupPruner(BackupCatalog catalog, BackedUpCluster cluster) {
         this.catalog = catalog;
-        this.memberId = memberId;
+        this.cluster = cluster;
+    }
+
+    /** Returns the catalog for one deletion. A verdict may arrive between two of them. */
+    private BackupCatalog deleting() throws IOException {
+        if (cluster.isOutvoted()) {
+            throw new IOException("the member is outvoted, so it deletes nothing");
+        }
+        return catalog;
     }
 
     /**
@@ -93,7 +101,11 @@ final class BackupPruner {
             if (retention.isOfLog(record) && remaining.stream().noneMatch(backup -> backup.isOf(id))) {
                 List<SegmentName> log = catalog.log(id, 0);
                 if (retention.expired(log, remaining).size() == log.size()) {
-                    deleteAll(Stream.concat(log.stream().map(SegmentName::text), Stream.of(BackupName.recordOf(id)))
+                    deleteAll(Stream.of(
+                                    log.stream().map(SegmentName::text).toList(),
+                                    catalog.markersOf(id, 0),
+                                    List.of(BackupName.recordOf(id)))
+                            .flatMap(List::stream)
                             .toList());
                 }
             }
@@ -103,7 +115,7 @@ final class BackupPruner {
     private void deleteAll(List<String> names) {
         try {
             for (String name : names) {
-                catalog.store.delete(name);
+                deleting().store.delete(name);
             }
         } catch (IOException e) {
             LOG.atWarn().addKeyValue("error", FailureText.of(e)).log("cannot delete the log of an earlier timeline");
@@ -124,7 +136,7 @@ final class BackupPruner {
         requireIntact(bases.get(0));
         for (SegmentName segment : log) {
             if (segment.last() <= next.index()) {
-                catalog.store.delete(segment.text());
+                deleting().store.delete(segment.text());
             }
         }
         LOG.atWarn()
@@ -146,7 +158,9 @@ final class BackupPruner {
     void tryPrune(BackupRetention retention, List<Entry> listing) {
         Timeline own = retention.held() instanceof Timeline timeline ? timeline : null;
         try {
-            if (own != null && catalog.lastSerial(listing, own) > own.serial()) {
+            if (cluster.isOutvoted()) {
+                return;
+            } else if (own != null && catalog.lastSerial(listing, own) > own.serial()) {
                 return; // this log may be a copy, which only a leader can decide
             }
             if (prune(retention, listing, "").expired().isEmpty() && own != null) {
@@ -166,7 +180,7 @@ final class BackupPruner {
             try (SnapshotFile file =
                     catalog.store.openWithoutRecord(backup.name(), false).orElse(null)) {
                 KnownSnapshot known =
-                        file != null && BackupContent.currentIds(file).contains(memberId)
+                        file != null && BackupContent.currentIds(file).contains(cluster.memberId())
                                 ? catalog.read(backup.name(), file, KnownSnapshot.Kind.BACKUP)
                                 : null;
                 unrecorded.put(backup.item(), new Entry(backup.item(), known, ""));
@@ -182,7 +196,7 @@ final class BackupPruner {
         IOException refusal = null;
         try { // segments go first: without the record of their backup, nothing shows that they are this cluster's
             for (SegmentName segment : segments) {
-                catalog.store.delete(segment.text());
+                deleting().store.delete(segment.text());
             }
         } catch (IOException e) {
             refusal = e;
@@ -191,18 +205,18 @@ final class BackupPruner {
         for (Entry backup : expired) {
             try {
                 if (!logStays || retention.isOfTimeline(backup)) {
-                    catalog.delete(backup.name());
+                    deleting().delete(backup.name());
                 }
             } catch (IOException e) {
                 refusal = e;
             }
         }
         try {
-            catalog.deleteUnusedRecords(retention::isOfLog);
+            deleting().deleteUnusedRecords(retention::isOfLog);
         } catch (IOException e) {
             refusal = e;
         }
-        if (refusal != null && !refused) {
+        if (refusal != null && !refused && !cluster.isOutvoted()) {
             LOG.atWarn()
                     .addKeyValue("error", FailureText.of(refusal))
                     .log("cannot delete an old backup, and retries after each backup; allow it, or delete it yourself");

@@ -108,7 +108,25 @@ record BackupRetention(
                 .limit(Math.max(0, own.size() - expired.size() - countMax))
                 .toList();
         expired.addAll(early);
-        return new Plan(own, expired, kept, early);
+        spareLastGood(own, expired);
+        return new Plan(
+                own, expired, kept, early.stream().filter(expired::contains).toList());
+    }
+
+    /** The latest backup of a member that was not outvoted stays. An outvoted one makes room in its place. */
+    private static void spareLastGood(List<Entry> own, List<Entry> expired) {
+        List<Entry> clean = own.stream().filter(backup -> !isCorrupt(backup)).toList();
+        Entry good = clean.stream()
+                .filter(backup -> !backup.isOutvoted())
+                .findFirst()
+                .orElse(null);
+        if (good != null && expired.remove(good)) {
+            clean.stream()
+                    .skip(1)
+                    .filter(backup -> backup.isOutvoted() && !expired.contains(backup))
+                    .reduce((later, earlier) -> earlier)
+                    .ifPresent(expired::add);
+        }
     }
 
     /** Returns the time that the remaining backups and segments of a backup's timeline span. */

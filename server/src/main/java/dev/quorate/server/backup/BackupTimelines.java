@@ -104,6 +104,15 @@ public final class BackupTimelines {
         return faults;
     }
 
+    /** Describes each backup that an outvoted member has written, or may have. */
+    public List<String> outvoted() {
+        return entries.stream()
+                .filter(Entry::isOutvoted)
+                .map(backup -> backup.latest().describeOutvoted() + " (revision "
+                        + backup.mark().revision() + " of timeline " + backup.timelineId() + ")")
+                .toList();
+    }
+
     /** Describes each object that is in no span. */
     public List<String> others() {
         List<String> others = new ArrayList<>();
@@ -139,7 +148,8 @@ public final class BackupTimelines {
         Entry base = latestOf(choose(timeline, span -> true, "a backup", Long.MAX_VALUE));
         requireNoLaterBackup(base, Long.MAX_VALUE);
         return RestorePoint.atIndex(
-                catalog, base, logOf(base), base.latest().position().index());
+                        catalog, base, logOf(base), base.latest().position().index())
+                .avoidingOutvoted(entries, logOf(base));
     }
 
     /** Returns the state at a time. It has no write that a leader has applied later. */
@@ -157,11 +167,12 @@ public final class BackupTimelines {
             requireNoLaterBackup(base, millis);
         }
         return RestorePoint.atTime(
-                catalog,
-                base,
-                logOf(base),
-                millis,
-                latestOf(id).latest().position().index());
+                        catalog,
+                        base,
+                        logOf(base),
+                        millis,
+                        latestOf(id).latest().position().index())
+                .avoidingOutvoted(entries, logOf(base));
     }
 
     /** Returns the state at a revision. */
@@ -176,7 +187,7 @@ public final class BackupTimelines {
                 backup -> backup.isBase()
                         ? backup.mark().revision() <= revision
                         : backup.mark().revision() == revision);
-        return RestorePoint.atRevision(catalog, base, logOf(base), revision);
+        return RestorePoint.atRevision(catalog, base, logOf(base), revision).avoidingOutvoted(entries, logOf(base));
     }
 
     /** The last backup of a timeline may stay for its lost writes, while the retention deletes those of later ones. */

@@ -86,6 +86,11 @@ final class BackupTimer {
         leading = null;
     }
 
+    /** Brings the next check forward. */
+    synchronized void checkWithin(long nanos, long nowNanos) {
+        checkNanos = nowNanos + Math.min(checkNanos - nowNanos, nanos);
+    }
+
     /** Returns the task that begins now; {@code IDLE} for none. */
     synchronized Work begin(boolean archiveNeedsBackup, long nowNanos) {
         if (work != Work.IDLE) {

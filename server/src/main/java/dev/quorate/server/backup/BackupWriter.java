@@ -11,6 +11,7 @@ import dev.quorate.server.backup.state.BackupContent;
 import dev.quorate.server.backup.state.BackupOrigin;
 import dev.quorate.server.backup.store.BackupName;
 import dev.quorate.server.backup.store.BackupStore.FullException;
+import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import dev.quorate.server.transfer.SnapshotView;
@@ -49,12 +50,18 @@ final class BackupWriter {
         this.entryHashes = entryHashes;
     }
 
-    /** Writes a backup. Fails if this member loses the leadership meanwhile. */
+    /** Writes a backup. Fails if this member loses the leadership or is outvoted meanwhile. */
     Written write(Timeline timeline) throws IOException {
         LOG.info("saving a backup");
+        long lastVerdict = host.cluster().verdicts().stream()
+                .mapToLong(Verdict::last)
+                .max()
+                .orElse(0);
+        BackupOrigin.Writer self = new BackupOrigin.Writer(host.cluster().memberId(), lastVerdict, false);
         Draft draft = new Draft();
         String name = putWithinSpace(timeline.id(), draft);
-        BackupOrigin origin = new BackupOrigin(timeline, host.cluster().owner(), draft.millis, true, draft.entryHash);
+        BackupOrigin origin =
+                new BackupOrigin(timeline, host.cluster().owner(), draft.millis, true, draft.entryHash, self);
         try {
             if (draft.content == null) {
                 catalog.addRecord(name, origin);
@@ -130,6 +137,8 @@ final class BackupWriter {
         try {
             if (closed || !host.cluster().isLeader()) {
                 throw new IOException("the member is no longer the leader, or is shutting down");
+            } else if (host.cluster().isOutvoted()) {
+                throw new IOException("the member was outvoted during the backup");
             } else if (snapshot == null) {
                 snapshot = host.cluster().snapshot();
                 draft.millis = host.clock().wallMillis(); // read afterwards, so that the backup has no later write

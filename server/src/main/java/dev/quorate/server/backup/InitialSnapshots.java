@@ -8,6 +8,7 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.server.backup.BackupCatalog.Entry;
+import dev.quorate.server.backup.segment.SegmentName;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.backup.state.BackupRanking;
 import dev.quorate.server.backup.state.KnownSnapshot;
@@ -138,15 +139,24 @@ public final class InitialSnapshots {
     /** Returns how to restore a result of {@link #find}; null if it is a named file, or has no record. */
     public @Nullable RestorePoint pointOf(KnownSnapshot chosen) {
         try {
-            for (Entry backup : chosen.kind() == Kind.BACKUP ? location.listWithoutLog() : List.<Entry>of()) {
+            List<Entry> backups = chosen.kind() == Kind.BACKUP ? location.listWithoutLog() : List.of();
+            for (Entry backup : backups) {
                 if (backup.isClean()
                         && backup.latest().path().equals(chosen.path())
                         && backup.latest()
                                 .content()
                                 .checksum()
                                 .equals(chosen.content().checksum())) {
-                    return pointOf(location, backup, chosen);
+                    List<SegmentName> log = logFor(location, backup);
+                    RestorePoint point = RestorePoint.atIndex(
+                                    location, backup, log, chosen.position().index())
+                            .avoidingOutvoted(backups, log);
+                    point.warning().ifPresent(InitialSnapshots::warnOfOutvoted);
+                    return point;
                 }
+            }
+            if (chosen.isOutvoted()) {
+                warnOfOutvoted(chosen.describeOutvoted());
             }
             return null;
         } catch (IOException e) {
@@ -154,12 +164,12 @@ public final class InitialSnapshots {
         }
     }
 
-    private static RestorePoint pointOf(BackupCatalog catalog, Entry backup, KnownSnapshot state) throws IOException {
-        return RestorePoint.atIndex(
-                catalog,
-                backup,
-                catalog.log(state.timelineId(), backup.index()),
-                state.position().index());
+    private static List<SegmentName> logFor(BackupCatalog catalog, Entry backup) throws IOException {
+        return catalog.log(backup.timelineId(), backup.isOutvoted() ? 0 : backup.index());
+    }
+
+    private static void warnOfOutvoted(String detail) {
+        LOG.atWarn().addKeyValue("detail", detail).log("the backup to restore is of an outvoted member");
     }
 
     private KnownSnapshot readNamed(Path setting) throws IOException {
@@ -208,7 +218,7 @@ public final class InitialSnapshots {
         for (KnownSnapshot candidate : kind == Kind.BACKUP ? ranking.candidates() : List.<KnownSnapshot>of()) {
             for (Entry backup : backups) {
                 if (backup.known() != null && backup.latest().path().equals(candidate.path())) {
-                    verify(catalog, backup, candidate.path());
+                    verify(catalog, backup, backups);
                 }
             }
         }
@@ -305,13 +315,22 @@ public final class InitialSnapshots {
         }
     }
 
-    private void verify(BackupCatalog catalog, Entry backup, String path) throws IOException {
+    private void verify(BackupCatalog catalog, Entry backup, List<Entry> backups) throws IOException {
         if (verified.contains(backup)) {
             return;
         }
+        List<SegmentName> log = backup.isBase() ? logFor(catalog, backup) : List.of();
+        Entry source = BackupCatalog.sourceOf(backup, backups, log);
+        String path = source.latest().path();
+        if (backup.isOutvoted()) { // before any failure of the objects that replace it
+            RestorePoint.atIndex(catalog, backup, log, backup.index())
+                    .avoidingOutvoted(backups, log)
+                    .warning()
+                    .ifPresent(InitialSnapshots::warnOfOutvoted);
+        }
         logVerification(path);
         try {
-            catalog.verify(backup, bytes -> progress.report("verifying the backup", "bytes", bytes, 0));
+            catalog.verify(source, bytes -> progress.report("verifying the backup", "bytes", bytes, 0));
         } catch (DamagedException e) {
             throw notIntact(path, e, RestorePoint.IF_DAMAGED);
         } catch (IOException e) {
@@ -320,8 +339,10 @@ public final class InitialSnapshots {
                             + RestoreContext.explain(e, RestorePoint.IF_DAMAGED),
                     e);
         }
-        if (backup.tip() != null) {
-            RestorePoint point = pointOf(catalog, backup, backup.latest());
+        if (backup.tip() != null || !source.equals(backup)) {
+            RestorePoint point = RestorePoint.atIndex(
+                            catalog, backup, log, backup.latest().position().index())
+                    .avoidingOutvoted(backups, log);
             long total = point.entriesMax();
             point.verifyLog(entries -> progress.report("verifying the log archive", "entries", entries, total));
         }

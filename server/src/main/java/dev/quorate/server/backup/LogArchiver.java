@@ -217,7 +217,11 @@ final class LogArchiver {
                 .toList();
         long hash = from.hash() == 0 ? check.hashOf(from.index()) : from.hash();
         Segment segment = new Segment(
-                from.timeline(), new LogLink(from.index(), slice.previousTerm(), hash), marks, slice.entries());
+                from.timeline(),
+                new LogLink(from.index(), slice.previousTerm(), hash),
+                marks,
+                slice.entries(),
+                host.cluster().memberId());
         Bytes content = Checksums.append(segment.encode());
         catalog.store.requireSpace(content.length());
         try {

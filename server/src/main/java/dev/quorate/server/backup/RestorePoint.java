@@ -10,12 +10,14 @@ import dev.quorate.server.backup.segment.LogLink;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.Segment;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.store.BackupName;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
 import org.apiguardian.api.API;
@@ -34,6 +36,7 @@ public final class RestorePoint {
 
     private final BackupCatalog catalog;
     private final BackupCatalog.Entry base;
+    private final BackupCatalog.Entry nearest; // differs from the base if an outvoted member has written it
     private final List<SegmentName> chain;
     private final long lastIndex;
     private final long revisionMax;
@@ -44,6 +47,17 @@ public final class RestorePoint {
             List<SegmentName> chain,
             long lastIndex,
             long revisionMax) {
+        this(catalog, base, base, chain, lastIndex, revisionMax);
+    }
+
+    private RestorePoint(
+            BackupCatalog catalog,
+            BackupCatalog.Entry base,
+            BackupCatalog.Entry nearest,
+            List<SegmentName> chain,
+            long lastIndex,
+            long revisionMax) {
+        this.nearest = nearest;
         this.catalog = catalog;
         this.base = base;
         this.chain = chain;
@@ -97,6 +111,29 @@ public final class RestorePoint {
             index = Math.max(index, mark.index());
         }
         return new RestorePoint(catalog, base, chain, index, NO_LIMIT);
+    }
+
+    /** Returns this state from the backup of a member that was not outvoted, if the log allows that. */
+    RestorePoint avoidingOutvoted(List<BackupCatalog.Entry> backups, List<SegmentName> log) {
+        BackupCatalog.Entry source = BackupCatalog.sourceOf(base, backups, log);
+        return new RestorePoint(catalog, source, base, SegmentName.chain(log, source.index()), lastIndex, revisionMax);
+    }
+
+    /** Returns whether this state has the data of an outvoted member. */
+    public boolean isOutvoted() {
+        return base.isOutvoted();
+    }
+
+    /** Names the backup of an outvoted member that this state has, or avoids. */
+    public Optional<String> warning() {
+        return Optional.of(nearest)
+                .filter(BackupCatalog.Entry::isOutvoted)
+                .map(backup -> backup.latest().describeOutvoted()
+                        + (isOutvoted()
+                                ? ", and no other backup leads to this state"
+                                : ", so the log is replayed on " + backup()
+                                        + " instead. To restore its data anyway, delete "
+                                        + catalog.store.locate(BackupName.markerOf(backup.name()))));
     }
 
     private long chainEnd() {
@@ -180,9 +217,10 @@ public final class RestorePoint {
             Segment segment = readAfter(segments, i, end);
             for (LogMark mark : segment.marks()) {
                 LogMark before = state;
-                state = apply(
-                        segment, state, mark.index(), mark.revision() == revisionMax ? NO_LIMIT : revisionMax, store);
-                if (state.index() == mark.index() && state.revision() != mark.revision()) {
+                boolean binding = isBinding(segment, mark);
+                long limit = binding && mark.revision() == revisionMax ? NO_LIMIT : revisionMax;
+                state = apply(segment, state, mark.index(), limit, store);
+                if (binding && state.index() == mark.index() && state.revision() != mark.revision()) {
                     throw unusable(
                             i,
                             "entry " + mark.index() + " gives the revision " + state.revision() + ", but gave "
@@ -199,6 +237,12 @@ public final class RestorePoint {
                     "the archive ends at revision " + state.revision() + ", before " + revisionMax, null);
         }
         return state;
+    }
+
+    /** An outvoted member has the right entries, but may have other revisions than the majority. */
+    private boolean isBinding(Segment segment, LogMark mark) {
+        long observer = mark.index() > segment.previous().index() ? segment.writer() : 0;
+        return !isOutvoted() && catalog.markersOf(segment.timeline(), observer).isEmpty();
     }
 
     /** An entry raises the revision by at most one. */
@@ -266,7 +310,7 @@ public final class RestorePoint {
                 + Instant.ofEpochMilli(last.millis())
                 + ". \"quoratectl backup fetch\" writes it to a file with --timeline=" + timelineId()
                 + " --rev=" + revision
-                + (later == null || base.tip() == null
+                + (later == null || nearest.tip() == null
                         ? ""
                         : ". For --initial-snapshot to restore it without the later writes, move away "
                                 + catalog.store.locate(later.text()) + " and the later names of that timeline");

@@ -8,6 +8,7 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.ConfState;
@@ -15,6 +16,7 @@ import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.ConfStateRecord;
 import dev.quorate.server.app.LogReplay;
+import dev.quorate.server.backup.BackupCatalog;
 import dev.quorate.server.backup.RestorePoint;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.store.BackupBucket;
@@ -35,6 +37,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +85,19 @@ public final class BackupFetch {
             throw new IllegalArgumentException("--backup-key-file needs a bucket: a directory is not encrypted");
         }
         return new BackupFolder(Path.of(location), SnapshotFormats.find());
+    }
+
+    /** Returns a warning if an existing file is a backup that an outvoted member may have written. */
+    public static Optional<String> warningFor(Path file) {
+        try {
+            return BackupCatalog.isMarked(file)
+                    ? Optional.of(
+                            file + " may have the wrong data of an outvoted member; see \"quoratectl backup list\"")
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(
+                    "cannot check whether an outvoted member has written " + file + ": " + FailureText.of(e));
+        }
     }
 
     /**

@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,7 @@ final class ArchiveLocation {
     final Set<String> archived = new HashSet<>(); // refused for good
     final Set<String> latecomers = new HashSet<>();
     final @Nullable Path folder;
+    BiConsumer<ArchiveMember, Stored> beforeDeletion = (member, object) -> {};
     Fault fault = Fault.NONE;
     int capacity; // objects, while it is full
     private final List<Stored> lost = new ArrayList<>();
@@ -315,6 +317,7 @@ final class ArchiveLocation {
             if (fault == Fault.IMMUTABLE && (object.isSegment() || world.oneIn(2))) { // older objects are free first
                 throw new AccessDeniedException(name);
             }
+            beforeDeletion.accept(member, object);
             world.rules.checkDeletion(member, this, object);
             stored.remove(name);
         }

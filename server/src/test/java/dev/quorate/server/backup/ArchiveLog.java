@@ -177,7 +177,16 @@ final class ArchiveLog {
         append(EntryType.NORMAL, Commands.encode(CommandHeader.of(world.nextSerial()), command));
     }
 
-    private void append(EntryType type, Bytes data) {
+    /** Applies the new entries of another log to the rows of this one. */
+    ArchiveLog following(ArchiveLog other) {
+        for (State next : other.states.tailMap(lastIndex(), false).values()) {
+            term = next.entry.term();
+            append(next.entry.type(), next.entry.data());
+        }
+        return this;
+    }
+
+    void append(EntryType type, Bytes data) {
         Entry entry = new Entry(term, lastIndex() + 1, type, data);
         long revision = store.applyAndCompact(List.of(entry));
         states.put(entry.index(), new State(entry, engine.snapshot(), revision, world.nowMillis));

@@ -16,6 +16,7 @@ import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.LogSource;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.runtime.CountedMetrics;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
@@ -28,8 +29,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +67,8 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
     static final class Cluster {
         final ArchiveLog log;
         final List<ArchiveMember> members = new ArrayList<>();
+        final Map<Long, ArchiveLog> wrongData = new HashMap<>(); // by member
+        List<Verdict> verdicts = List.of();
         int leader;
         long misledMillis; // when the names in a location last promised more than this log can restore
         long restorable; // the last index that the locations have
@@ -95,7 +100,7 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
         BackupConfig config = BackupConfig.DEFAULTS
                 .withInterval(world.interval)
                 .withRetention(world.retention)
-                .withLogInterval(ArchiveModel.LOG_INTERVAL);
+                .withLogInterval(world.logInterval);
         TimelineExchange exchange = new TimelineExchange(history, this, this, Runnable::run, world.random::nextLong);
         schedule = new BackupSchedule(
                 new BackupHost(config, this, exchange, this, metrics, world.turns, world.electionMillis * 1_000_000),
@@ -106,6 +111,13 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
         } else {
             cluster.members.add(this);
         }
+    }
+
+    private ArchiveLog.State state() {
+        return cluster.wrongData
+                .getOrDefault(id, cluster.log)
+                .following(cluster.log)
+                .at(applied);
     }
 
     boolean isConnected() {
@@ -145,6 +157,11 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
     }
 
     @Override
+    public List<Verdict> verdicts() {
+        return cluster.verdicts;
+    }
+
+    @Override
     public Lineage lineage() {
         return new Lineage(1, world.skipped, null, 0);
     }
@@ -178,7 +195,7 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
 
     @Override
     public SnapshotStream snapshot() {
-        StorageReader rows = cluster.log.at(applied).rows();
+        StorageReader rows = state().rows();
         byte[] image;
         try (InputStream in = ArchiveModel.FORMAT.image(rows, Buckets.ALL).content()) {
             image = in.readAllBytes();
@@ -213,7 +230,7 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
 
     @Override
     public LogMark mark() {
-        return new LogMark(applied, cluster.log.at(applied).revision(), wallMillis());
+        return new LogMark(applied, state().revision(), wallMillis());
     }
 
     /** Short slices take the place of large entries. */

@@ -73,6 +73,7 @@ final class ArchiveModel {
     final int sliceEntries;
     final long electionMillis;
     final boolean wrongClocks;
+    Duration logInterval = LOG_INTERVAL;
     long nowMillis;
     boolean ambiguous; // whether the last history need not continue all others
     long idleMillis; // when no task was last running
@@ -182,10 +183,14 @@ final class ArchiveModel {
             checkBounds();
             return events;
         } finally {
-            running.forEach(Cluster::kill);
-            turns.close();
-            threads.close();
+            close();
         }
+    }
+
+    void close() {
+        running.forEach(Cluster::kill);
+        turns.close();
+        threads.close();
     }
 
     private static Entry firstEntry() {
@@ -438,12 +443,12 @@ final class ArchiveModel {
         return id != 0 && cluster.members.stream().allMatch(member -> Timelines.idOf(member.history.get()) == id);
     }
 
-    private void restart(Cluster cluster, int place) {
+    void restart(Cluster cluster, int place) {
         ArchiveMember member = cluster.members.get(place);
         new ArchiveMember(this, cluster, place, member.id, member.history.get(), member.dropped);
     }
 
-    private void elect(Cluster cluster, int place) {
+    void elect(Cluster cluster, int place) {
         if (cluster.members.get(place).isConnected()) {
             cluster.leader = place;
             cluster.leader().leaderSince = nowMillis;
@@ -452,7 +457,7 @@ final class ArchiveModel {
     }
 
     /** Adds a member that gets the store as a snapshot, and so has no earlier entries. */
-    private void join(Cluster cluster, int place, TimelineState history) {
+    void join(Cluster cluster, int place, TimelineState history) {
         long id = nextSerial();
         cluster.log.changeMember(ConfChange.Type.ADD_NODE, id);
         new ArchiveMember(this, cluster, place, id, history, cluster.log.lastIndex());
@@ -495,7 +500,7 @@ final class ArchiveModel {
         running.remove(cluster);
     }
 
-    private void start(Cluster cluster, TimelineState first) {
+    void start(Cluster cluster, TimelineState first) {
         for (int place = 0; place < 3; place++) {
             join(cluster, place, first);
         }

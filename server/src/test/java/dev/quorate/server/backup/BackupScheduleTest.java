@@ -21,6 +21,7 @@ import dev.quorate.server.backup.store.BackupFolder;
 import dev.quorate.server.backup.store.BackupName;
 import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.runtime.CountedMetrics;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
@@ -90,6 +91,11 @@ class BackupScheduleTest {
         @Override
         public long clusterId() {
             return 9;
+        }
+
+        @Override
+        public List<Verdict> verdicts() {
+            return List.of();
         }
 
         @Override

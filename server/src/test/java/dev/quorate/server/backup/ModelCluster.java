@@ -10,6 +10,7 @@ import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.io.TimelineExchange;
@@ -143,6 +144,11 @@ final class ModelCluster {
         @Override
         public long clusterId() {
             return clusterId;
+        }
+
+        @Override
+        public List<Verdict> verdicts() {
+            return List.of();
         }
 
         @Override

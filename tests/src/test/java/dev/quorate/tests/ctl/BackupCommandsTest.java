@@ -147,6 +147,21 @@ class BackupCommandsTest {
     }
 
     @Test
+    void namesTheBackupOfAnOutvotedMember() throws IOException {
+        Path backup = files(work, ".*/backup-[^/]*\\.db").get(0);
+        Files.createFile(backup.resolveSibling(".outvoted-" + backup.getFileName()));
+        String warning = backup + " may have wrong data, since the outvoted member ";
+        assertThat(succeed("backup list DIR/backups")).contains("warning: " + warning);
+        assertThat(succeed("backup list DIR/backups -w json")).contains("\"outvoted\":[\"" + warning);
+        assertThat(fail("backup verify DIR/backups", 1)).contains(warning);
+        assertThat(run("backup fetch DIR/backups DIR/fetched.db").err()).contains(warning);
+        assertThat(work.resolve("fetched.db")).exists();
+        assertThat(run("snapshot restore " + backup + " --data-dir DIR/restored")
+                        .err())
+                .contains("outvoted member");
+    }
+
+    @Test
     void listsSpansFaultsAndOtherFiles() throws IOException {
         assertThat(succeed("backup list DIR/backups")).contains("REVISIONS", " 1-4 ");
         Path backup = files(work, ".*Z\\.db").get(0);

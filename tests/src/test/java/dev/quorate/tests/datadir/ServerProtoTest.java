@@ -116,10 +116,17 @@ class ServerProtoTest {
         DynamicMessage record = parse(
                 "Snapshot",
                 "revision: 4 millis: 9 origin { timeline { " + TIMELINE
-                        + " } token_hash: 1 peer_urls: 'http://a:2380' millis: 2 scheduled: true entry_hash: 3 }");
+                        + " } token_hash: 1 peer_urls: 'http://a:2380' millis: 2 scheduled: true entry_hash: 3"
+                        + " writer: 5 last_verdict: 6 outvoted: true }");
         KnownSnapshot known = KnownSnapshot.decode(bytesOf(record));
         assertThat(known.origin())
-                .isEqualTo(new BackupOrigin(DECODED, new BackupOwner(1, Set.of("http://a:2380")), 2, true, 3));
+                .isEqualTo(new BackupOrigin(
+                        DECODED,
+                        new BackupOwner(1, Set.of("http://a:2380")),
+                        2,
+                        true,
+                        3,
+                        new BackupOrigin.Writer(5, 6, true)));
         assertEncodes(record, known.encode());
 
         DynamicMessage message = parse("Segment", """

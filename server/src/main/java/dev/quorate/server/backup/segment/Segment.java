@@ -18,12 +18,17 @@ import org.apiguardian.api.API;
  * @param previous the entry before the first one
  * @param marks in the order of their indexes, at least one. The first is the last mark before these entries
  * @param entries at least one
+ * @param writer the member that has observed the marks of these entries; 0 if it is not known
  */
 @API(status = API.Status.INTERNAL)
-public record Segment(TimelineId timeline, LogLink previous, List<LogMark> marks, List<Entry> entries) {
+public record Segment(TimelineId timeline, LogLink previous, List<LogMark> marks, List<Entry> entries, long writer) {
     private static final int FORMAT = 1;
 
     private static final List<EntryType> TYPES = List.of(EntryType.values());
+
+    public Segment(TimelineId timeline, LogLink previous, List<LogMark> marks, List<Entry> entries) {
+        this(timeline, previous, marks, entries, 0);
+    }
 
     public long lastIndex() {
         return previous.index() + entries.size();
@@ -71,12 +76,13 @@ public record Segment(TimelineId timeline, LogLink previous, List<LogMark> marks
                     .bytes(3, entry.data())
                     .end(start);
         }
-        return out.toBytes();
+        return out.varint(8, writer).toBytes();
     }
 
     /** Throws {@link MalformedProtoException} unless the bytes are a segment in a format that this release knows. */
     public static Segment decode(Bytes bytes) {
         long[] header = new long[6];
+        long writer = 0;
         List<LogMark> marks = new ArrayList<>();
         List<Entry> entries = new ArrayList<>();
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
@@ -89,6 +95,7 @@ public record Segment(TimelineId timeline, LogLink previous, List<LogMark> marks
                 }
                 case 6 -> marks.add(decodeMark(in.message()));
                 case 7 -> entries.add(decodeEntry(in.message(), header[3] + 1 + entries.size()));
+                case 8 -> writer = in.varint();
                 default -> in.skip();
             }
             if (header[1] != FORMAT) {
@@ -98,8 +105,8 @@ public record Segment(TimelineId timeline, LogLink previous, List<LogMark> marks
         if (header[2] == 0 || marks.isEmpty() || entries.isEmpty()) {
             throw new MalformedProtoException("it is incomplete");
         }
-        Segment segment =
-                new Segment(new TimelineId(header[2]), new LogLink(header[3], header[4], header[5]), marks, entries);
+        Segment segment = new Segment(
+                new TimelineId(header[2]), new LogLink(header[3], header[4], header[5]), marks, entries, writer);
         if (marks.stream().anyMatch(mark -> mark.index() > segment.lastIndex())) {
             throw new MalformedProtoException("it has a mark after its last entry");
         }

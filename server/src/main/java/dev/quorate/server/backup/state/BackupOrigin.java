@@ -21,9 +21,25 @@ import org.apiguardian.api.API;
  *     known
  */
 @API(status = API.Status.INTERNAL)
-public record BackupOrigin(Timeline timeline, BackupOwner owner, long millis, boolean scheduled, long entryHash) {
+public record BackupOrigin(
+        Timeline timeline, BackupOwner owner, long millis, boolean scheduled, long entryHash, Writer writer) {
+    /**
+     * The member whose data a backup has.
+     *
+     * @param member 0 if it is not known, as up to release 0.0.7
+     * @param lastVerdict the last entry about which the member knew a verdict; 0 for none
+     * @param outvoted whether the member was outvoted later. A marker stores that, since a record never changes
+     */
+    @API(status = API.Status.INTERNAL)
+    public record Writer(long member, long lastVerdict, boolean outvoted) {}
+
     public BackupOrigin(Timeline timeline, BackupOwner owner, long millis, boolean scheduled) {
-        this(timeline, owner, millis, scheduled, 0);
+        this(timeline, owner, millis, scheduled, 0, new Writer(0, 0, false));
+    }
+
+    BackupOrigin asOutvoted() {
+        return new BackupOrigin(
+                timeline, owner, millis, scheduled, entryHash, new Writer(writer.member, writer.lastVerdict, true));
     }
 
     Bytes encode() {
@@ -32,7 +48,10 @@ public record BackupOrigin(Timeline timeline, BackupOwner owner, long millis, bo
                 .varint(2, owner.tokenHash())
                 .varint(4, millis)
                 .bool(5, scheduled)
-                .varint(6, entryHash);
+                .varint(6, entryHash)
+                .varint(7, writer.member)
+                .varint(8, writer.lastVerdict)
+                .bool(9, writer.outvoted);
         owner.peerUrls().stream().sorted().forEach(url -> out.stringAlways(3, url));
         return out.toBytes();
     }
@@ -44,6 +63,9 @@ public record BackupOrigin(Timeline timeline, BackupOwner owner, long millis, bo
         long millis = 0;
         boolean scheduled = false;
         long entryHash = 0;
+        long member = 0;
+        long lastVerdict = 0;
+        boolean outvoted = false;
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
                 case 1 -> state = TimelineState.decode(in.bytes());
@@ -52,12 +74,21 @@ public record BackupOrigin(Timeline timeline, BackupOwner owner, long millis, bo
                 case 4 -> millis = in.varint();
                 case 5 -> scheduled = in.bool();
                 case 6 -> entryHash = in.varint();
+                case 7 -> member = in.varint();
+                case 8 -> lastVerdict = in.varint();
+                case 9 -> outvoted = in.bool();
                 default -> in.skip();
             }
         }
         if (!(state instanceof Timeline timeline)) {
             throw new MalformedProtoException("it names no timeline");
         }
-        return new BackupOrigin(timeline, new BackupOwner(tokenHash, urls), millis, scheduled, entryHash);
+        return new BackupOrigin(
+                timeline,
+                new BackupOwner(tokenHash, urls),
+                millis,
+                scheduled,
+                entryHash,
+                new Writer(member, lastVerdict, outvoted));
     }
 }

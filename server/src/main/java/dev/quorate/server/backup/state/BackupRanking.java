@@ -5,6 +5,7 @@ import dev.quorate.server.backup.state.KnownSnapshot.Kind;
 import dev.quorate.server.timeline.Ancestry;
 import dev.quorate.server.timeline.TimelineId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -50,6 +51,7 @@ public record BackupRanking(List<KnownSnapshot> all, BackupOwner seeds, Timeline
     public List<KnownSnapshot> candidates() {
         List<KnownSnapshot> offered = files().stream()
                 .filter(file -> file.isOffered() && isNear(file))
+                .sorted(Comparator.comparing(KnownSnapshot::isOutvoted)) // among equals, the first is restored
                 .toList();
         List<KnownSnapshot> latest = offered.stream()
                 .filter(file -> offered.stream().noneMatch(other -> isLater(other, file)))

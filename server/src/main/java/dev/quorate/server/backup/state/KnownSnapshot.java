@@ -65,6 +65,23 @@ public record KnownSnapshot(
         return origin != null && timelineId().equals(timeline);
     }
 
+    public boolean isOutvoted() {
+        return origin != null && origin.writer().outvoted();
+    }
+
+    public KnownSnapshot asOutvoted() {
+        return new KnownSnapshot(path, kind, content, origin == null ? null : origin.asOutvoted(), millis);
+    }
+
+    /** Returns a sentence about a file that {@linkplain #isOutvoted is outvoted}. */
+    public String describeOutvoted() {
+        long member = Objects.requireNonNull(origin).writer().member();
+        return path + " may have wrong data, since "
+                + (member == 0
+                        ? "an outvoted member may have written it"
+                        : "the outvoted member " + Long.toHexString(member) + " has written it");
+    }
+
     public long revision() {
         return content.revision();
     }

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * backup-2026-05-01T06-00-00Z-RANDOM.db.gz.age           in the format of etcdctl snapshot save
  * .backup-2026-05-01T06-00-00Z-RANDOM.db.gz.age.record   its record, neither compressed nor encrypted
  * .timeline-5c0b7e1d93a2f461                             the record of a timeline that has segments, likewise
+ * .outvoted-…                                            an empty marker, see {@link BackupName#markerOf(String)}
  * archive/….log.gz.age                                   a segment of the log
  * </pre>
  */
@@ -90,6 +91,7 @@ public final class BackupBucket implements BackupStore {
     public List<Item> list() throws IOException {
         return listAll("", "").stream()
                 .filter(item -> BackupName.millisOf(BackupName.withoutRecord(item.name())) >= 0
+                        || BackupName.isMarker(item.name())
                         || BackupName.timelineOf(item.name()) != null)
                 .toList();
     }

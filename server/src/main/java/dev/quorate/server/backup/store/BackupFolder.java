@@ -48,6 +48,7 @@ import org.apiguardian.api.API;
  * backup-2026-05-01T12-00-00Z.db.RANDOM.8e9e05c.part  being written by the member 8e9e05c
  * .latest-cdf818194e3a8c32                            link to the last backup of a cluster, if there are several
  * .timeline-5c0b7e1d93a2f461                          the record of a timeline that has segments
+ * .outvoted-…                                         an empty marker, see {@link BackupName#markerOf(String)}
  * archive/….log                                       a segment of the log
  * </pre>
  */
@@ -90,7 +91,9 @@ public class BackupFolder implements BackupStore {
     public List<Item> list() throws IOException {
         List<Item> items = new ArrayList<>();
         for (String name : names(folder)) {
-            if (!BackupName.isPlain(BackupName.withoutRecord(name)) && BackupName.timelineOf(name) == null) {
+            if (!BackupName.isPlain(BackupName.withoutRecord(name))
+                    && BackupName.timelineOf(name) == null
+                    && !BackupName.isMarker(name)) {
                 continue;
             }
             try {
@@ -232,7 +235,7 @@ public class BackupFolder implements BackupStore {
         prepare();
         String name = names.next();
         boolean segment = name.startsWith(SegmentName.FOLDER) || BackupName.timelineOf(name) != null;
-        removeParts(segment ? "\\.segment\\..*" : "\\.?backup-[-0-9T]+Z\\.db\\..*");
+        removeParts(segment ? "\\.segment\\..*" : "\\.?backup-[-0-9T]+Z\\.db\\..*|\\.outvoted-.*");
         if (name.startsWith(SegmentName.FOLDER)) {
             DurableFiles.createPrivateDirectories(folder.resolve(SegmentName.FOLDER));
         }

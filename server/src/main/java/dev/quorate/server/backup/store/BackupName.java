@@ -23,6 +23,7 @@ public final class BackupName {
             .withZone(ZoneOffset.UTC);
 
     private static final String TIMELINE = ".timeline-";
+    private static final String MARKER = ".outvoted-";
     private static final Pattern IN_BUCKET = Pattern.compile("-[0-9a-f]{16}\\.db\\.gz(\\.age)?$");
 
     /** Difference between the clocks of two members that does not count as a wrong clock. */
@@ -46,6 +47,25 @@ public final class BackupName {
     /** Returns the name of the record that a timeline writes before its first segment. */
     public static String recordOf(TimelineId timeline) {
         return TIMELINE + HexFormat.of().toHexDigits(timeline.value());
+    }
+
+    /** Returns the name of the empty object which says that an outvoted member has written a backup. */
+    public static String markerOf(String backup) {
+        return MARKER + backup;
+    }
+
+    /**
+     * Returns the name of the empty object which says that a member of a timeline was outvoted.
+     *
+     * @param member 0 for the text with which these names of all members begin
+     */
+    public static String markerOf(TimelineId timeline, long member) {
+        HexFormat hex = HexFormat.of();
+        return MARKER + hex.toHexDigits(timeline.value()) + "-" + (member == 0 ? "" : hex.toHexDigits(member));
+    }
+
+    public static boolean isMarker(String name) {
+        return name.startsWith(MARKER);
     }
 
     /** Returns the timeline whose record has a name; null for other names. */

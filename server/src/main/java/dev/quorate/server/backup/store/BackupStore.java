@@ -51,7 +51,7 @@ public interface BackupStore extends AutoCloseable {
     /** Creates the location if necessary, and checks that this process may write to it. */
     void prepare() throws IOException;
 
-    /** Returns all backups and records. A location that cannot be read completely is an error, and never empty. */
+    /** Returns all backups, records and markers. A location that cannot be read completely is an error, never empty. */
     List<Item> list() throws IOException;
 
     /** Returns the names in the log archive that begin with a prefix and are greater than a text, in their order. */

@@ -1,0 +1,350 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.api.snapshot.SnapshotFile;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.memory.MapStorageEngine;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
+import dev.quorate.raft.spi.SnapshotMark;
+import dev.quorate.schema.Buckets;
+import dev.quorate.schema.Command;
+import dev.quorate.schema.CommandHeader;
+import dev.quorate.schema.Commands;
+import dev.quorate.server.app.LogReplay;
+import dev.quorate.server.backup.ArchiveLocation.Fault;
+import dev.quorate.server.backup.ArchiveLocation.Stored;
+import dev.quorate.server.backup.ArchiveMember.Cluster;
+import dev.quorate.server.backup.state.BackupChoice;
+import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.backup.state.TimelineSelection;
+import dev.quorate.server.digest.Verdict;
+import dev.quorate.server.timeline.Ancestry;
+import dev.quorate.server.transfer.StoreReplacement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The part of the {@link ArchiveModel} in which one member has wrong data, and often wrong revisions. The member may
+ * lead and write backups before it is outvoted. The cluster then lives with the verdict through leader changes,
+ * restarts and faults of the location, until the operator ends it in one of three ways.
+ */
+final class OutvotedModel {
+    private static final String SILENT = "backups with wrong data are reported";
+    private static final String NAMED = "a restore has the right data, or says that it may not";
+    private static final String AVOIDED = "a restore prefers the backup of another member";
+    private static final String IDLE = "an outvoted member writes no backup and deletes nothing";
+    private static final String ARCHIVES = "an outvoted leader archives the log";
+    private static final String KEPT = "until a good backup exists, retention only makes room";
+    private static final String AT_ONCE = "a good leader writes a backup at once";
+    private static final String ENDS = "after the remedy, the backups are right and nothing is reported";
+    static final List<String> RULES = List.of(SILENT, NAMED, AVOIDED, IDLE, ARCHIVES, KEPT, AT_ONCE, ENDS);
+
+    private final ArchiveModel world;
+    private final Cluster cluster;
+    private final Map<String, Integer> applied = new TreeMap<>();
+    private final Map<Stored, Long> writers = new HashMap<>(); // of the backups
+    private final Set<Stored> wrong = new HashSet<>(); // the backups with wrong data
+    private long odd; // the member with wrong data
+
+    OutvotedModel(long seed, Path work) throws IOException {
+        world = new ArchiveModel(seed, work);
+        world.logInterval = world.oneIn(4) ? Duration.ZERO : world.logInterval;
+        world.locations.forEach(location -> location.beforeDeletion = this::checkDeletion);
+        Entry first = new Entry(1, 3, EntryType.NORMAL, Bytes.EMPTY);
+        cluster = new Cluster(new ArchiveLog(world, new MapStorageEngine(Buckets.ALL), first, 0));
+    }
+
+    /** Runs the seeds {@code FIRST} to {@code LAST}, until one violates a rule. */
+    public static void main(String[] arguments) throws IOException {
+        for (long seed = Long.parseLong(arguments[0]); seed <= Long.parseLong(arguments[1]); seed++) {
+            Path work = Files.createTempDirectory("outvoted-model");
+            try {
+                new OutvotedModel(seed, work).run();
+            } finally {
+                DurableFiles.deleteTree(work);
+            }
+        }
+    }
+
+    /** Returns how often each rule has applied. */
+    Map<String, Integer> run() throws IOException {
+        try {
+            world.start(cluster, Ancestry.NONE);
+            pass(8);
+            int place = world.random.nextInt(3);
+            long index = plant(place);
+            for (int round = world.random.nextInt(4); round > 0; round--) {
+                world.elect(cluster, world.oneIn(4) ? world.random.nextInt(3) : place);
+                pass(2);
+                world.nowMillis += world.interval.toMillis();
+                pass(8);
+            }
+            if (world.oneIn(5)) {
+                forgetWriters();
+            }
+            cluster.verdicts = List.of(new Verdict(odd, index - 1, index, Long.MAX_VALUE));
+            if (world.oneIn(2)) {
+                liveWithoutFaults(place);
+            }
+            for (int round = world.random.nextInt(5); round > 0; round--) {
+                disturb();
+            }
+            remedy(place);
+            checkEnd(place);
+            return applied;
+        } finally {
+            world.close();
+        }
+    }
+
+    private void require(boolean holds, String rule, Object detail) {
+        applied.merge(rule, 1, Integer::sum);
+        world.require(holds, rule, detail);
+    }
+
+    /** The member applies a put in place of the next entry. Returns the index of that entry. */
+    private long plant(int place) {
+        odd = cluster.members.get(place).id;
+        ArchiveLog.State last = cluster.log.at(cluster.log.lastIndex());
+        ArchiveLog data = new ArchiveLog(world, last.rows(), last.entry(), 0);
+        PutRequest put = PutRequest.of(Bytes.utf8("wrong"), Bytes.EMPTY);
+        data.append(EntryType.NORMAL, Commands.encode(CommandHeader.of(1), new Command.Put(put)));
+        cluster.log.write();
+        cluster.wrongData.put(odd, data);
+        return data.lastIndex();
+    }
+
+    /** Gives the records the format of release 0.0.7, so that the odd member may have written any of them. */
+    private void forgetWriters() throws IOException {
+        for (ArchiveLocation location : world.locations) {
+            BackupCatalog catalog = new BackupCatalog(location.open());
+            for (BackupCatalog.Entry backup : catalog.listWithoutLog()) {
+                BackupOrigin was = Objects.requireNonNull(backup.origin());
+                catalog.addRecord(
+                        backup.name(),
+                        backup.latest().content(),
+                        new BackupOrigin(was.timeline(), was.owner(), was.millis(), true));
+            }
+        }
+        writers.replaceAll((backup, writer) -> odd);
+    }
+
+    private void liveWithoutFaults(int place) throws IOException {
+        pass(3);
+        checkRestores();
+        if (cluster.leader == place) {
+            world.nowMillis += world.interval.toMillis();
+            pass(ArchiveModel.PROGRESS_SECONDS);
+            checkRestores();
+            if (!world.logInterval.isZero()
+                    && !cluster.leader().location.backups().isEmpty()) {
+                require(world.rules.lagSeconds(cluster) <= 4, ARCHIVES, world.rules.lagSeconds(cluster));
+            }
+        }
+        if (world.oneIn(2)) {
+            world.elect(cluster, (place + 1) % 3);
+            boolean idle = world.oneIn(2);
+            for (int second = 0; second < ArchiveModel.PROGRESS_SECONDS; second++) {
+                step(!idle);
+            }
+            require(isRight(bootstrap()) && problems().isEmpty(), AT_ONCE, problems());
+        }
+    }
+
+    private void disturb() throws IOException {
+        Fault fault = List.of(Fault.NONE, Fault.DOWN, Fault.READ_ONLY, Fault.FULL, Fault.FULL, Fault.IMMUTABLE)
+                .get(world.random.nextInt(6));
+        for (ArchiveLocation location : world.locations) {
+            location.fault = fault;
+            location.capacity = location.stored.size() - world.random.nextInt(8);
+        }
+        int place = world.random.nextInt(3);
+        if (world.oneIn(3)) {
+            world.restart(cluster, place);
+        }
+        world.elect(cluster, place);
+        pass(2);
+        world.nowMillis += world.oneIn(2) ? Math.max(60_000, world.interval.toMillis()) : 0;
+        pass(8);
+        require(!problems().isEmpty() || isRight(bootstrap()), SILENT, fault);
+        if (fault == Fault.NONE) {
+            checkRestores();
+        }
+    }
+
+    /** The member is replaced, or gets a snapshot, or the operator declares its data right and lifts the verdict. */
+    private void remedy(int place) throws IOException {
+        Verdict verdict = cluster.verdicts.get(0);
+        int way = world.random.nextInt(3);
+        if (way == 0) {
+            world.locations.forEach(location -> location.fault = Fault.NONE);
+            pass(8);
+            cluster.verdicts = List.of();
+        } else {
+            world.elect(cluster, (place + 1) % 3);
+            if (way == 1) {
+                cluster.log.changeMember(ConfChange.Type.REMOVE_NODE, odd);
+                world.join(cluster, place, Ancestry.NONE);
+            }
+            cluster.verdicts = List.of(new Verdict(odd, verdict.after(), verdict.last(), cluster.log.lastIndex()));
+        }
+        cluster.wrongData.clear();
+        pass(8);
+        if (way != 0) {
+            require(!problems().isEmpty() || isRight(bootstrap()), SILENT, way);
+        }
+    }
+
+    private void checkEnd(int place) throws IOException {
+        world.locations.forEach(location -> location.fault = Fault.NONE);
+        world.nowMillis += 300_000; // the longest pause after a failed backup
+        pass(8);
+        world.elect(cluster, place);
+        pass(ArchiveModel.PROGRESS_SECONDS);
+        require(isRight(bootstrap()) && problems().isEmpty(), ENDS, problems());
+        checkRestores();
+        long backups = world.rules.backupsWritten;
+        world.restart(cluster, place);
+        for (int second = 0; second < 20; second++) {
+            step(true);
+            require(problems().isEmpty(), ENDS, problems());
+        }
+        require(world.rules.backupsWritten - backups <= 60 / world.interval.toSeconds(), ENDS, "more backups");
+        for (int i = 0; i <= world.retention; i++) {
+            world.nowMillis += world.interval.toMillis();
+            pass(3);
+        }
+        ArchiveLocation location = cluster.leader().location;
+        require(
+                location.backups().size() == world.retention
+                        && location.stored.keySet().stream().noneMatch(name -> name.startsWith(".outvoted-backup")),
+                ENDS,
+                location.stored.keySet());
+    }
+
+    private List<?> problems() {
+        return cluster.leader().schedule.problems();
+    }
+
+    private void pass(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            step(true);
+        }
+    }
+
+    /** No request hangs, so the leader has written each backup that appears. */
+    private void step(boolean writes) {
+        world.nowMillis += 1000;
+        if (writes) {
+            cluster.log.write();
+        }
+        for (ArchiveMember member : cluster.members) {
+            member.applyCommitted();
+            member.schedule.tick();
+        }
+        world.turns.runDue(world.nowMillis);
+        ArchiveMember leader = cluster.leader();
+        for (Stored backup : leader.location.backups()) {
+            if (writers.putIfAbsent(backup, leader.id) == null && cluster.wrongData.containsKey(leader.id)) {
+                wrong.add(backup);
+                require(cluster.verdicts.isEmpty(), IDLE, backup);
+            }
+        }
+    }
+
+    private void checkDeletion(ArchiveMember member, Stored object) {
+        if (cluster.verdicts.isEmpty()) {
+            return;
+        }
+        require(!cluster.wrongData.containsKey(member.id), IDLE, object.name());
+        List<Stored> all = member.location.backups().stream()
+                .sorted(Comparator.comparingLong(Stored::last).reversed())
+                .toList();
+        if (!all.isEmpty() && wrong.contains(all.get(0))) {
+            boolean lastGood = all.stream()
+                    .filter(backup -> writers.getOrDefault(backup, 0L) != odd)
+                    .limit(1)
+                    .anyMatch(backup -> backup.backup().equals(object.name()));
+            require(member.location.fault == Fault.FULL && !lastGood, KEPT, object.name());
+        }
+    }
+
+    /** Restores the latest state and the time of each backup. The members have had time to reach the location. */
+    private void checkRestores() throws IOException {
+        checkNamed(bootstrap());
+        for (ArchiveLocation location : world.locations) {
+            BackupTimelines timelines = new BackupTimelines(location.open());
+            for (Stored backup : location.backups()) {
+                RestorePoint point = timelines.atTime(null, backup.millis());
+                checkNamed(point);
+                if (wrong.contains(backup)) {
+                    require(timelines.outvoted().toString().contains(backup.backup()), NAMED, backup);
+                    if (location.backups().stream()
+                            .anyMatch(other -> writers.getOrDefault(other, 0L) != odd
+                                    && other.last() < backup.last()
+                                    && ArchiveRules.reach(location, other, true) >= backup.last())) {
+                        require(isRight(point), AVOIDED, backup);
+                    }
+                }
+            }
+        }
+    }
+
+    private void checkNamed(RestorePoint point) {
+        boolean named =
+                point.isOutvoted() && point.warning().orElse("").contains(point.backup() + " may have wrong data");
+        require(isRight(point) || named, NAMED, point.backup());
+    }
+
+    /** Returns what empty seeds restore. */
+    private RestorePoint bootstrap() {
+        List<KnownSnapshot> files = new ArrayList<>();
+        List<InitialSnapshots> seeds = new ArrayList<>(); // of each file
+        for (ArchiveLocation location : world.locations) {
+            InitialSnapshots seed = new InitialSnapshots(
+                    location.folder, location.open(), null, Timelines.search(ArchiveModel.FORMAT, ArchiveModel.OWNER));
+            for (KnownSnapshot file : seed.find()) {
+                if (file.isOffered()) { // the operator does without segments that follow no backup
+                    files.add(KnownSnapshot.decode(file.encode()));
+                    seeds.add(seed);
+                }
+            }
+        }
+        BackupChoice choice = BackupChoice.among(files, ArchiveModel.OWNER, TimelineSelection.NONE);
+        return Objects.requireNonNull(seeds.get(choice.index()).pointOf(Objects.requireNonNull(choice.snapshot())));
+    }
+
+    private boolean isRight(RestorePoint point) {
+        StorageEngine engine = new MapStorageEngine(Buckets.ALL);
+        try (SnapshotFile file = point.open(ArchiveModel.FORMAT, world.work.resolve("download"), bytes -> {})) {
+            StoreReplacement.install(engine, new SnapshotMark(point.start().index(), 1, ConfState.EMPTY), file);
+        }
+        long index = 0;
+        try (LogReplay log = world.replayOn(engine)) {
+            index = point.replay(log::applyAndCompact).index();
+        } catch (SnapshotException e) {
+            require(false, NAMED, e);
+        }
+        return ArchiveLog.content(engine)
+                .equals(ArchiveLog.content(cluster.log.at(index).rows()));
+    }
+}

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.seed.TestSeed;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the {@link OutvotedModel}. {@code dev/test/plant} shows that it finds bugs. */
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class OutvotedModelTest {
+    @TempDir
+    Path work;
+
+    @Test
+    void keepsTheRulesWithOneSeed() throws IOException {
+        assertThat(new OutvotedModel(TestSeed.VALUE, work).run()).isNotEmpty();
+    }
+
+    @Test
+    @Tag("slow")
+    void keepsAndAppliesEachRule() throws IOException {
+        Set<String> applied = new HashSet<>();
+        for (long seed : LongStream.concat(LongStream.rangeClosed(1, 30), TestSeed.range(10))
+                .distinct()
+                .toArray()) {
+            applied.addAll(
+                    new OutvotedModel(seed, work.resolve("seed-" + seed)).run().keySet());
+        }
+        assertThat(applied).containsAll(OutvotedModel.RULES);
+    }
+}
