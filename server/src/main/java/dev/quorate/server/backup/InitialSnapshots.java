@@ -207,11 +207,14 @@ public final class InitialSnapshots {
         for (KnownSnapshot log : catalog.withoutBackup(backups)) {
             add(log, found);
         }
-        for (KnownSnapshot missing :
-                catalog.store.requiresRecords() ? catalog.listMissing() : List.<KnownSnapshot>of()) {
-            if (missing.origin() != null
+        for (KnownSnapshot missing : catalog.listMissing()) {
+            // In a directory, a record alone shows no loss, but it names the backup that a log lacks.
+            boolean needed = catalog.store.requiresRecords()
+                    || found.stream().anyMatch(known -> known.kind() == Kind.LOG && known.sharesTimelineWith(missing));
+            if (needed
+                    && missing.origin() != null
                     && found.stream().noneMatch(known -> known.kind() != Kind.LOG && known.supersedes(missing))) {
-                found.add(missing.at(missing.path(), Kind.PROTECTED));
+                found.add(missing.at(missing.path(), Kind.LOST));
             }
         }
         BackupRanking ranking = ranking(found);

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.state.BackupChoice;
 import dev.quorate.server.backup.state.BackupContent;
 import dev.quorate.server.backup.state.BackupOrigin;
 import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.backup.state.TimelineSelection;
 import dev.quorate.server.backup.store.BackupBucket;
+import dev.quorate.server.backup.store.BackupFolder;
 import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.TimelineId;
@@ -92,6 +95,35 @@ class BackupBucketTest extends BackupStoreContract {
         byte[] bytes = Objects.requireNonNull(bucket.objects.get(name));
         bucket.objects.put(name, Arrays.copyOf(bytes, bytes.length - 9));
         assertThatThrownBy(() -> store(1).get(name).readAllBytes()).isInstanceOf(BackupStore.DamagedException.class);
+    }
+
+    @Test
+    void seedsNameAMissingBackupWithAndWithoutItsLog(@TempDir Path folder) throws IOException {
+        String name = "backup-2026-05-01T06-00-00Z.db";
+        BackupContent content = new BackupContent(10, new Position(1, 10), false, Set.of(), Set.of(), Bytes.EMPTY);
+        BackupOrigin origin = new BackupOrigin(Timelines.of(7), ArchiveModel.OWNER, 10, true);
+        for (BackupStore store : List.of(store(1), new BackupFolder(folder, new TextSnapshots()))) {
+            new BackupCatalog(store).addRecord(name, content, origin);
+            if (store.requiresRecords()) {
+                assertNamesTheMissing(store, name);
+            }
+            new BackupCatalog(store).addTimelineRecord(content, origin);
+            assertNamesTheMissing(store, name);
+        }
+    }
+
+    private static void assertNamesTheMissing(BackupStore store, String name) {
+        List<KnownSnapshot> files = new InitialSnapshots(
+                        null, store, null, Timelines.search(new TextSnapshots(), ArchiveModel.OWNER))
+                .find();
+        BackupChoice choice = BackupChoice.among(files, ArchiveModel.OWNER, TimelineSelection.parse("here"));
+        assertThat(choice.obstacle())
+                .startsWith("the full backup " + store.locate(name) + " is missing")
+                .contains("put it back");
+        assertThat(choice.choices()).isEqualTo("To start empty, use --initial-snapshot='here#timelines=-7'");
+        assertThat(BackupChoice.among(files, ArchiveModel.OWNER, TimelineSelection.parse("here#timelines=-7"))
+                        .obstacle())
+                .isEmpty();
     }
 
     private void addBackup(long index, boolean scheduled) throws IOException {

@@ -124,6 +124,7 @@ public record BootstrapDecision(
                 origin != null && !seeds.sharesAddress(origin.owner().peerUrls());
         return file.isOffered()
                 || file.kind() == KnownSnapshot.Kind.LOG
+                || file.kind() == KnownSnapshot.Kind.LOST
                 || (elsewhere && !selection.location().isEmpty());
     }
 

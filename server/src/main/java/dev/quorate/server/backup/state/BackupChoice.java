@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -50,7 +51,11 @@ public record BackupChoice(int index, @Nullable KnownSnapshot snapshot, String o
         if (chosen != null && ranking.all().stream().noneMatch(file -> knows(file, chosen))) {
             return "the location has no timeline " + chosen + ", so check both with \"quoratectl backup list\"";
         } else if (best == null) {
-            return ranking.files().isEmpty() ? "" : "no backup has the peer addresses of the seeds";
+            return ranking.files().isEmpty() ? "" : whyNoCandidate(ranking);
+        }
+        Optional<String> lost = describeLost(ranking.rivalsOf(best));
+        if (lost.isPresent()) {
+            return lost.get();
         }
         for (KnownSnapshot rival : ranking.rivalsOf(best)) {
             if (rival.kind() == Kind.LOG) {
@@ -67,6 +72,26 @@ public record BackupChoice(int index, @Nullable KnownSnapshot snapshot, String o
                 : "";
     }
 
+    private static String whyNoCandidate(BackupRanking ranking) {
+        List<KnownSnapshot> near =
+                ranking.files().stream().filter(ranking::isNear).toList();
+        if (near.isEmpty() && ranking.files().stream().anyMatch(KnownSnapshot::isOffered)) {
+            return "no backup has the peer addresses of the seeds";
+        }
+        List<KnownSnapshot> files = near.isEmpty() ? ranking.files() : near;
+        return describeLost(files)
+                .orElse("initial-snapshot has no backup of these seeds, but a seed "
+                        + files.get(0).describe());
+    }
+
+    private static Optional<String> describeLost(List<KnownSnapshot> files) {
+        return files.stream()
+                .filter(file -> file.kind() == Kind.LOST)
+                .max(Comparator.comparingLong(KnownSnapshot::millis))
+                .map(file -> "the full backup " + file.path() + " is missing. First try to put it back, from a copy or"
+                        + " an earlier version of the object; the seeds then continue by themselves");
+    }
+
     /** The retention may have deleted a chosen timeline since the setting was made. */
     private static boolean knows(KnownSnapshot file, TimelineId id) {
         return file.isOf(id)
@@ -74,6 +99,10 @@ public record BackupChoice(int index, @Nullable KnownSnapshot snapshot, String o
     }
 
     private static String otherRemedy(@Nullable KnownSnapshot best, BackupRanking ranking) {
+        if (describeLost(best == null ? ranking.files() : ranking.rivalsOf(best))
+                .isPresent()) {
+            return " (if it is lost for good, move its record away)";
+        }
         return best != null && ranking.rivalsOf(best).isEmpty() && ranking.hasOtherToken(best)
                 ? " (correct the token, or name the file in --initial-snapshot)"
                 : " (name the latest file in --initial-snapshot. If the seeds still wait, move the other backups away,"

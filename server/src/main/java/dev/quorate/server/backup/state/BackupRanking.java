@@ -73,6 +73,11 @@ public record BackupRanking(List<KnownSnapshot> all, BackupOwner seeds, Timeline
             return best.kind() != Kind.NAMED;
         } else if (other.kind() == Kind.LOG && isChosen(other) && isChosen(best)) {
             return false; // the operator does without the segments that continue no backup
+        } else if (other.kind() == Kind.LOST
+                && isChosen(other)
+                && isChosen(best)
+                && all.stream().anyMatch(log -> log.kind() == Kind.LOG && isChosen(log))) {
+            return false; // and without the backup that they have continued
         } else if (isNear(other)) {
             return isLater(other, best) || !superseded.contains(other);
         }

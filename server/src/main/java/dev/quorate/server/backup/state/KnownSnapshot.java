@@ -45,7 +45,9 @@ public record KnownSnapshot(
         /** Like {@code BACKUP}, but written at other peer addresses. It is restored only if an operator chooses it. */
         FOREIGN,
         /** It is a timeline that has writes, but no full backup. It cannot be restored. */
-        LOG
+        LOG,
+        /** It is a backup of which only the record is left. */
+        LOST
     }
 
     public static KnownSnapshot withoutContent(String path, Kind kind) {
@@ -134,6 +136,8 @@ public record KnownSnapshot(
             return "does not find its initial-snapshot " + path;
         } else if (kind == Kind.LOG) {
             return "has the log of timeline " + timelineId() + ", but no full backup of it";
+        } else if (kind == Kind.LOST) {
+            return "has only the record of the backup " + path;
         } else if (revision() == 0) {
             return "has the file " + path + ", which has other peer URLs, no name of a backup, or the alarm CORRUPT";
         }
