@@ -58,6 +58,9 @@ final class OutvotedModel {
     private static final String ENDS = "after the remedy, the backups are right and nothing is reported";
     static final List<String> RULES = List.of(SILENT, NAMED, AVOIDED, IDLE, ARCHIVES, KEPT, AT_ONCE, ENDS);
 
+    private static final List<Fault> FAULTS =
+            List.of(Fault.NONE, Fault.DOWN, Fault.READ_ONLY, Fault.FULL, Fault.IMMUTABLE);
+
     private final ArchiveModel world;
     private final Cluster cluster;
     private final Map<String, Integer> applied = new TreeMap<>();
@@ -92,7 +95,9 @@ final class OutvotedModel {
             pass(8);
             int place = world.random.nextInt(3);
             long index = plant(place);
-            for (int round = world.random.nextInt(4); round > 0; round--) {
+            boolean crowded = world.oneIn(2); // with backups that have expired
+            setFault(crowded ? Fault.IMMUTABLE : Fault.NONE);
+            for (int round = world.random.nextInt(4) + (crowded ? 1 : 0); round > 0; round--) {
                 world.elect(cluster, world.oneIn(4) ? world.random.nextInt(3) : place);
                 pass(2);
                 world.nowMillis += world.interval.toMillis();
@@ -102,11 +107,14 @@ final class OutvotedModel {
                 forgetWriters();
             }
             cluster.verdicts = List.of(new Verdict(odd, index - 1, index, Long.MAX_VALUE));
-            if (world.oneIn(2)) {
+            setFault(Fault.NONE);
+            if (crowded) {
+                disturb(Fault.FULL);
+            } else if (!world.oneIn(4)) {
                 liveWithoutFaults(place);
             }
             for (int round = world.random.nextInt(5); round > 0; round--) {
-                disturb();
+                disturb(FAULTS.get(world.random.nextInt(FAULTS.size())));
             }
             remedy(place);
             checkEnd(place);
@@ -170,13 +178,15 @@ final class OutvotedModel {
         }
     }
 
-    private void disturb() throws IOException {
-        Fault fault = List.of(Fault.NONE, Fault.DOWN, Fault.READ_ONLY, Fault.FULL, Fault.FULL, Fault.IMMUTABLE)
-                .get(world.random.nextInt(6));
+    private void setFault(Fault fault) {
         for (ArchiveLocation location : world.locations) {
             location.fault = fault;
             location.capacity = location.stored.size() - world.random.nextInt(8);
         }
+    }
+
+    private void disturb(Fault fault) throws IOException {
+        setFault(fault);
         int place = world.random.nextInt(3);
         if (world.oneIn(3)) {
             world.restart(cluster, place);
@@ -196,7 +206,7 @@ final class OutvotedModel {
         Verdict verdict = cluster.verdicts.get(0);
         int way = world.random.nextInt(3);
         if (way == 0) {
-            world.locations.forEach(location -> location.fault = Fault.NONE);
+            setFault(Fault.NONE);
             pass(8);
             cluster.verdicts = List.of();
         } else {
@@ -215,7 +225,7 @@ final class OutvotedModel {
     }
 
     private void checkEnd(int place) throws IOException {
-        world.locations.forEach(location -> location.fault = Fault.NONE);
+        setFault(Fault.NONE);
         world.nowMillis += 300_000; // the longest pause after a failed backup
         pass(8);
         world.elect(cluster, place);
