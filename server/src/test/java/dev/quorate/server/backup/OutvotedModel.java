@@ -3,6 +3,7 @@ package dev.quorate.server.backup;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.storage.StorageEngine;
@@ -40,7 +41,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * The part of the {@link ArchiveModel} in which one member has wrong data, and often wrong revisions. The member may
@@ -48,22 +48,29 @@ import java.util.TreeMap;
  * restarts and faults of the location, until the operator ends it in one of three ways.
  */
 final class OutvotedModel {
-    private static final String SILENT = "backups with wrong data are reported";
-    private static final String NAMED = "a restore has the right data, or says that it may not";
-    private static final String AVOIDED = "a restore prefers the backup of another member";
-    private static final String IDLE = "an outvoted member writes no backup and deletes nothing";
-    private static final String ARCHIVES = "an outvoted leader archives the log";
-    private static final String KEPT = "until a good backup exists, retention only makes room";
-    private static final String AT_ONCE = "a good leader writes a backup at once";
-    private static final String ENDS = "after the remedy, the backups are right and nothing is reported";
-    static final List<String> RULES = List.of(SILENT, NAMED, AVOIDED, IDLE, ARCHIVES, KEPT, AT_ONCE, ENDS);
+    enum Rule {
+        SILENT("backups with wrong data are reported"),
+        NAMED("a restore has the right data, or says that it may not"),
+        AVOIDED("a restore prefers the backup of another member"),
+        IDLE("an outvoted member writes no backup and deletes nothing"),
+        ARCHIVES("an outvoted leader archives the log"),
+        KEPT("until a good backup exists, retention only makes room"),
+        AT_ONCE("a good leader writes a backup at once"),
+        ENDS("after the remedy, the backups are right and nothing is reported");
+
+        private final String text;
+
+        Rule(String text) {
+            this.text = text;
+        }
+    }
 
     private static final List<Fault> FAULTS =
             List.of(Fault.NONE, Fault.DOWN, Fault.READ_ONLY, Fault.FULL, Fault.IMMUTABLE);
 
     private final ArchiveModel world;
     private final Cluster cluster;
-    private final Map<String, Integer> applied = new TreeMap<>();
+    private final Tally<Rule> applied = new Tally<>(Rule.class);
     private final Map<Stored, Long> writers = new HashMap<>(); // of the backups
     private final Set<Stored> wrong = new HashSet<>(); // the backups with wrong data
     private long odd; // the member with wrong data
@@ -89,7 +96,7 @@ final class OutvotedModel {
     }
 
     /** Returns how often each rule has applied. */
-    Map<String, Integer> run() throws IOException {
+    Tally<Rule> run() throws IOException {
         try {
             world.start(cluster, Ancestry.NONE);
             pass(8);
@@ -124,9 +131,9 @@ final class OutvotedModel {
         }
     }
 
-    private void require(boolean holds, String rule, Object detail) {
-        applied.merge(rule, 1, Integer::sum);
-        world.require(holds, rule, detail);
+    private void require(boolean holds, Rule rule, Object detail) {
+        applied.count(rule);
+        world.require(holds, rule.text, detail);
     }
 
     /** The member applies a put in place of the next entry. Returns the index of that entry. */
@@ -165,7 +172,7 @@ final class OutvotedModel {
             checkRestores();
             if (!world.logInterval.isZero()
                     && !cluster.leader().location.backups().isEmpty()) {
-                require(world.rules.lagSeconds(cluster) <= 4, ARCHIVES, world.rules.lagSeconds(cluster));
+                require(world.rules.lagSeconds(cluster) <= 4, Rule.ARCHIVES, world.rules.lagSeconds(cluster));
             }
         }
         if (world.oneIn(2)) {
@@ -174,7 +181,7 @@ final class OutvotedModel {
             for (int second = 0; second < ArchiveModel.PROGRESS_SECONDS; second++) {
                 step(!idle);
             }
-            require(isRight(bootstrap()) && problems().isEmpty(), AT_ONCE, problems());
+            require(isRight(bootstrap()) && problems().isEmpty(), Rule.AT_ONCE, problems());
         }
     }
 
@@ -195,7 +202,7 @@ final class OutvotedModel {
         pass(2);
         world.nowMillis += world.oneIn(2) ? Math.max(60_000, world.interval.toMillis()) : 0;
         pass(8);
-        require(!problems().isEmpty() || isRight(bootstrap()), SILENT, fault);
+        require(!problems().isEmpty() || isRight(bootstrap()), Rule.SILENT, fault);
         if (fault == Fault.NONE) {
             checkRestores();
         }
@@ -220,7 +227,7 @@ final class OutvotedModel {
         cluster.wrongData.clear();
         pass(8);
         if (way != 0) {
-            require(!problems().isEmpty() || isRight(bootstrap()), SILENT, way);
+            require(!problems().isEmpty() || isRight(bootstrap()), Rule.SILENT, way);
         }
     }
 
@@ -230,15 +237,15 @@ final class OutvotedModel {
         pass(8);
         world.elect(cluster, place);
         pass(ArchiveModel.PROGRESS_SECONDS);
-        require(isRight(bootstrap()) && problems().isEmpty(), ENDS, problems());
+        require(isRight(bootstrap()) && problems().isEmpty(), Rule.ENDS, problems());
         checkRestores();
         long backups = world.rules.backupsWritten;
         world.restart(cluster, place);
         for (int second = 0; second < 20; second++) {
             step(true);
-            require(problems().isEmpty(), ENDS, problems());
+            require(problems().isEmpty(), Rule.ENDS, problems());
         }
-        require(world.rules.backupsWritten - backups <= 60 / world.interval.toSeconds(), ENDS, "more backups");
+        require(world.rules.backupsWritten - backups <= 60 / world.interval.toSeconds(), Rule.ENDS, "more backups");
         for (int i = 0; i <= world.retention; i++) {
             world.nowMillis += world.interval.toMillis();
             pass(3);
@@ -247,7 +254,7 @@ final class OutvotedModel {
         require(
                 location.backups().size() == world.retention
                         && location.stored.keySet().stream().noneMatch(name -> name.startsWith(".outvoted-backup")),
-                ENDS,
+                Rule.ENDS,
                 location.stored.keySet());
     }
 
@@ -269,14 +276,16 @@ final class OutvotedModel {
         }
         for (ArchiveMember member : cluster.members) {
             member.applyCommitted();
-            member.schedule.tick();
+            member.tick();
         }
         world.turns.runDue(world.nowMillis);
+        cluster.members.forEach(ArchiveMember::idle);
+        world.rules.observe(cluster);
         ArchiveMember leader = cluster.leader();
         for (Stored backup : leader.location.backups()) {
             if (writers.putIfAbsent(backup, leader.id) == null && cluster.wrongData.containsKey(leader.id)) {
                 wrong.add(backup);
-                require(cluster.verdicts.isEmpty(), IDLE, backup);
+                require(cluster.verdicts.isEmpty(), Rule.IDLE, backup);
             }
         }
     }
@@ -285,7 +294,7 @@ final class OutvotedModel {
         if (cluster.verdicts.isEmpty()) {
             return;
         }
-        require(!cluster.wrongData.containsKey(member.id), IDLE, object.name());
+        require(!cluster.wrongData.containsKey(member.id), Rule.IDLE, object.name());
         List<Stored> all = member.location.backups().stream()
                 .sorted(Comparator.comparingLong(Stored::last).reversed())
                 .toList();
@@ -294,7 +303,7 @@ final class OutvotedModel {
                     .filter(backup -> writers.getOrDefault(backup, 0L) != odd)
                     .limit(1)
                     .anyMatch(backup -> backup.backup().equals(object.name()));
-            require(member.location.fault == Fault.FULL && !lastGood, KEPT, object.name());
+            require(member.location.fault == Fault.FULL && !lastGood, Rule.KEPT, object.name());
         }
     }
 
@@ -307,12 +316,12 @@ final class OutvotedModel {
                 RestorePoint point = timelines.atTime(null, backup.millis());
                 checkNamed(point);
                 if (wrong.contains(backup)) {
-                    require(timelines.outvoted().toString().contains(backup.backup()), NAMED, backup);
+                    require(timelines.outvoted().toString().contains(backup.backup()), Rule.NAMED, backup);
                     if (location.backups().stream()
                             .anyMatch(other -> writers.getOrDefault(other, 0L) != odd
                                     && other.last() < backup.last()
                                     && ArchiveRules.reach(location, other, true) >= backup.last())) {
-                        require(isRight(point), AVOIDED, backup);
+                        require(isRight(point), Rule.AVOIDED, backup);
                     }
                 }
             }
@@ -322,7 +331,7 @@ final class OutvotedModel {
     private void checkNamed(RestorePoint point) {
         boolean named =
                 point.isOutvoted() && point.warning().orElse("").contains(point.backup() + " may have wrong data");
-        require(isRight(point) || named, NAMED, point.backup());
+        require(isRight(point) || named, Rule.NAMED, point.backup());
     }
 
     /** Returns what empty seeds restore. */
@@ -352,7 +361,7 @@ final class OutvotedModel {
         try (LogReplay log = world.replayOn(engine)) {
             index = point.replay(log::applyAndCompact).index();
         } catch (SnapshotException e) {
-            require(false, NAMED, e);
+            require(false, Rule.NAMED, e);
         }
         return ArchiveLog.content(engine)
                 .equals(ArchiveLog.content(cluster.log.at(index).rows()));

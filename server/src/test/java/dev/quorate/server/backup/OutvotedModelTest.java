@@ -3,12 +3,10 @@ package dev.quorate.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,19 +20,13 @@ class OutvotedModelTest {
 
     @Test
     void keepsTheRulesWithOneSeed() throws IOException {
-        assertThat(new OutvotedModel(TestSeed.VALUE, work).run()).isNotEmpty();
+        assertThat(new OutvotedModel(TestSeed.VALUE, work).run().occurred()).isNotEmpty();
     }
 
     @Test
     @Tag("slow")
-    void keepsAndAppliesEachRule() throws IOException {
-        Set<String> applied = new HashSet<>();
-        for (long seed : LongStream.concat(LongStream.rangeClosed(1, 30), TestSeed.range(10))
-                .distinct()
-                .toArray()) {
-            applied.addAll(
-                    new OutvotedModel(seed, work.resolve("seed-" + seed)).run().keySet());
-        }
-        assertThat(applied).containsAll(OutvotedModel.RULES);
+    void keepsAndAppliesEachRule() {
+        Tally.requireEach(
+                OutvotedModel.Rule.class, 30, 300, seed -> new OutvotedModel(seed, work.resolve("seed-" + seed)).run());
     }
 }

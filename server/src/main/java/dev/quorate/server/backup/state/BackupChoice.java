@@ -88,8 +88,10 @@ public record BackupChoice(int index, @Nullable KnownSnapshot snapshot, String o
         return files.stream()
                 .filter(file -> file.kind() == Kind.LOST)
                 .max(Comparator.comparingLong(KnownSnapshot::millis))
-                .map(file -> "the full backup " + file.path() + " is missing. First try to put it back, from a copy or"
-                        + " an earlier version of the object; the seeds then continue by themselves");
+                .map(
+                        file -> "the full backup " + file.path()
+                                + " is missing. First try to put it back, from a copy or"
+                                + " an earlier version of the object; the seeds then continue by themselves. Go on only if it is lost for good");
     }
 
     /** The retention may have deleted a chosen timeline since the setting was made. */
@@ -101,7 +103,7 @@ public record BackupChoice(int index, @Nullable KnownSnapshot snapshot, String o
     private static String otherRemedy(@Nullable KnownSnapshot best, BackupRanking ranking) {
         if (describeLost(best == null ? ranking.files() : ranking.rivalsOf(best))
                 .isPresent()) {
-            return " (if it is lost for good, move its record away)";
+            return " (then move its record away)";
         }
         return best != null && ranking.rivalsOf(best).isEmpty() && ranking.hasOtherToken(best)
                 ? " (correct the token, or name the file in --initial-snapshot)"
