@@ -105,4 +105,27 @@ class StoredFormatsTest {
         file.open(16, "token", List.of("http://a:2380"), Position.START);
         assertThat(file.get()).isEqualTo(HISTORY);
     }
+
+    @Test
+    void readsTheWritersAndTheMarkersOfAnOutvotedMember() throws IOException {
+        Path backup = Files.createFile(folder.resolve("backup-2026-05-01T06-00-00Z.db"));
+        Files.write(
+                folder.resolve(".backup-2026-05-01T06-00-00Z.db.record"),
+                Base64.getDecoder()
+                        .decode(
+                                "EAIYCiANIA4oDTALOAxAAUoEaGFzaFI8ChYIAxAFKAQaBggBEAYYByIGCAIQCBgJEJDKobntgN7L7gEgDygBMBA4DUAJGg1odHRwOi8vYToyMzgwPatg9Q=="));
+        Files.createDirectory(folder.resolve("archive"));
+        Files.write(
+                folder.resolve("archive/0000000000000003-000000000000000015-13-12-11-17.log"),
+                Base64.getDecoder()
+                        .decode("CAEQAxgMIAsoEDIGCAwQChgPMgYIDxALGBE6AggMOgcIDBoDcHV0OgkIDBABGgNhZGRADY8TTMY="));
+        Files.createFile(folder.resolve(".outvoted-backup-2026-05-01T06-00-00Z.db"));
+        Files.createFile(folder.resolve(".outvoted-0000000000000003-000000000000000d"));
+        BackupCatalog catalog = BackupCatalog.beside(backup, new TextSnapshots());
+        assertThat(catalog.list().get(0).origin())
+                .isEqualTo(new BackupOrigin(HISTORY, OWNER, 15, true, 16, new BackupOrigin.Writer(13, 9, true)));
+        assertThat(catalog.read(catalog.log(HISTORY.id(), 12).get(0)).writer()).isEqualTo(13);
+        assertThat(catalog.markersOf(HISTORY.id(), 13)).hasSize(1);
+        assertThat(catalog.markersOf(HISTORY.id(), 14)).isEmpty();
+    }
 }
