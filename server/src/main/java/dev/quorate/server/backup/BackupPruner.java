@@ -67,6 +67,9 @@ final class BackupPruner {
         if (latest != null && !latest.name().equals(verified) && !plan.expired().isEmpty()) {
             requireIntact(latest);
         }
+        if (latest != null && latest.isOutvoted() && !plan.expired().isEmpty()) {
+            requireIntact(BackupRetention.lastGood(plan.own()).orElse(latest));
+        }
         List<Entry> remaining = listing.stream()
                 .filter(backup -> !plan.expired().contains(backup))
                 .toList();
@@ -126,14 +129,18 @@ final class BackupPruner {
     boolean dropOldestLog(TimelineId timeline, List<Entry> listing) throws IOException {
         List<Entry> bases = BackupCatalog.basesOf(listing, timeline);
         List<SegmentName> log = catalog.log(timeline, 0);
+        if (bases.isEmpty() || log.isEmpty()) {
+            return false;
+        }
+        Entry source = BackupCatalog.sourceOf(bases.get(0), listing, log);
         Entry next = bases.stream()
-                .filter(base -> !log.isEmpty() && base.index() >= log.get(0).last())
+                .filter(base -> base.index() >= log.get(0).last() && base.index() <= source.index())
                 .reduce((later, earlier) -> earlier)
                 .orElse(null);
         if (next == null) {
             return false;
         }
-        requireIntact(bases.get(0));
+        requireIntact(source);
         for (SegmentName segment : log) {
             if (segment.last() <= next.index()) {
                 deleting().store.delete(segment.text());

@@ -19,6 +19,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -115,18 +116,21 @@ record BackupRetention(
 
     /** The latest backup of a member that was not outvoted stays. An outvoted one makes room in its place. */
     private static void spareLastGood(List<Entry> own, List<Entry> expired) {
-        List<Entry> clean = own.stream().filter(backup -> !isCorrupt(backup)).toList();
-        Entry good = clean.stream()
-                .filter(backup -> !backup.isOutvoted())
-                .findFirst()
-                .orElse(null);
+        Entry good = lastGood(own).orElse(null);
         if (good != null && expired.remove(good)) {
-            clean.stream()
+            own.stream()
+                    .filter(backup -> !isCorrupt(backup))
                     .skip(1)
                     .filter(backup -> backup.isOutvoted() && !expired.contains(backup))
                     .reduce((later, earlier) -> earlier)
                     .ifPresent(expired::add);
         }
+    }
+
+    static Optional<Entry> lastGood(List<Entry> own) {
+        return own.stream()
+                .filter(backup -> !isCorrupt(backup) && !backup.isOutvoted())
+                .findFirst();
     }
 
     /** Returns the time that the remaining backups and segments of a backup's timeline span. */

@@ -27,6 +27,7 @@ final class OutvotedBackups {
     private final BackupCatalog catalog;
     private List<Verdict> marked = List.of(); // the verdicts at the last attempt to write their markers
     private String failure = ""; // of that attempt
+    private boolean alarmed; // whether the latest backup has the alarm CORRUPT, so that no restore begins with it
     private @Nullable List<Entry> bases; // the latest first; null until this member has read them as the leader
 
     OutvotedBackups(BackupHost host, BackupCatalog catalog) {
@@ -73,10 +74,15 @@ final class OutvotedBackups {
     /** Notes what this member has found as the leader. */
     synchronized void found(TimelineId timeline, List<Entry> backups) {
         bases = BackupCatalog.basesOf(backups, timeline);
+        alarmed = backups.stream()
+                .filter(backup -> backup.isOf(timeline))
+                .limit(1)
+                .anyMatch(BackupRetention::isCorrupt);
     }
 
     synchronized void follow() {
         bases = null;
+        alarmed = false;
     }
 
     /**
@@ -112,6 +118,14 @@ final class OutvotedBackups {
                     .of("the leader is outvoted, so it writes no full backup, and those that it has written to "
                             + location + " may have wrong data")
                     .withRemedy("make another voter available; it takes the leadership, and writes a full backup"));
+        } else if (leader && needsBackup() && alarmed && error.isEmpty()) {
+            return Optional.of(
+                    ProblemCode.BACKUP_OUTVOTED
+                            .of(
+                                    location
+                                            + " may restore the data of an outvoted member, since the latest full backup has the alarm CORRUPT")
+                            .withRemedy(
+                                    "follow \"quoratectl doctor\" until the alarm is disarmed; the leader then writes another backup"));
         } else if (leader && needsBackup() && (!error.isEmpty() || !isFirstBackup())) {
             return Optional.of(ProblemCode.BACKUP_OUTVOTED.of("until the next full backup, " + location
                     + " may restore the data of an outvoted member" + (error.isEmpty() ? "" : ": " + error)));

@@ -2,6 +2,7 @@
 package dev.quorate.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
@@ -75,6 +76,9 @@ class BackupScheduleTest {
     private List<Long> others = List.of(2L, 3L);
     private final List<Long> called = new ArrayList<>();
     private Runnable duringWrite = () -> {};
+    private List<Verdict> verdicts = List.of();
+    private int retention = 2;
+    private String rows = ROWS;
     private String content = "good";
     private final CountedMetrics metrics = new CountedMetrics();
     private final Map<Long, TimelineStatus> peers = new HashMap<>();
@@ -95,7 +99,7 @@ class BackupScheduleTest {
 
         @Override
         public List<Verdict> verdicts() {
-            return List.of();
+            return verdicts;
         }
 
         @Override
@@ -126,7 +130,7 @@ class BackupScheduleTest {
         @Override
         public SnapshotStream snapshot() {
             Iterator<SnapshotResponse> chunks = List.of(
-                            new SnapshotResponse(4, Bytes.utf8(ROWS), ""),
+                            new SnapshotResponse(4, Bytes.utf8(rows), ""),
                             new SnapshotResponse(0, Bytes.utf8(content), ""))
                     .iterator();
             return new SnapshotStream() {
@@ -177,7 +181,7 @@ class BackupScheduleTest {
             }
         };
         history.set(HISTORY.withSerial(Timelines.serialOf(history.get())));
-        BackupConfig config = new BackupConfig(Optional.of(work.resolve("backups")), INTERVAL, 2);
+        BackupConfig config = new BackupConfig(Optional.of(work.resolve("backups")), INTERVAL, retention);
         TimelineExchange exchange = new TimelineExchange(history, new Cluster(), new Calls(), Runnable::run, () -> 9);
         schedule = new BackupSchedule(
                 new BackupHost(config, new Cluster(), exchange, clock, metrics, worker, TimeUnit.SECONDS.toNanos(1)),
@@ -633,5 +637,39 @@ class BackupScheduleTest {
         schedule().close();
         pass(INTERVAL);
         assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void deletesNoBackupWhileTheLastOneOfAGoodMemberIsDamaged() throws IOException {
+        retention = 3;
+        create();
+        leader = true;
+        for (int i = 0; i < retention; i++) {
+            pass(INTERVAL);
+        }
+        List<String> before = files();
+        Path damaged = Files.writeString(work.resolve("backups/" + before.get(1)), ROWS + "bad");
+        Files.createFile(damaged.resolveSibling(".outvoted-" + before.get(2)));
+        BackupCatalog catalog = BackupCatalog.beside(damaged, new TextSnapshots());
+        BackupRetention two =
+                new BackupRetention(2, 2, INTERVAL, history.get(), OWNER, now.toEpochMilli(), new Cluster().lineage());
+
+        assertThatThrownBy(() -> new BackupPruner(catalog, new Cluster()).prune(two, catalog.list(), ""))
+                .hasMessageContaining(damaged + " is corrupt");
+        assertThat(files()).isEqualTo(before);
+    }
+
+    @Test
+    void namesTheAlarmThatKeepsABackupFromFollowingAVerdict() {
+        leader = true;
+        pass(INTERVAL);
+        rows = TextSnapshots.rows(List.of(1L, 2L, 3L), List.of(), 5, false, true);
+        verdicts = List.of(new Verdict(2, 3, 4, Long.MAX_VALUE));
+        pass(Duration.ofMinutes(5));
+        assertThat(schedule().problems().toString()).contains("backup.outvoted", "alarm CORRUPT", "disarm");
+
+        rows = ROWS;
+        pass(Duration.ofMinutes(5));
+        assertThat(schedule().problems()).isEmpty();
     }
 }

@@ -302,7 +302,11 @@ final class OutvotedModel {
             boolean lastGood = all.stream()
                     .filter(backup -> writers.getOrDefault(backup, 0L) != odd)
                     .limit(1)
-                    .anyMatch(backup -> backup.backup().equals(object.name()));
+                    .anyMatch(backup -> object.isSegment()
+                            ? object.last() > backup.last()
+                                    && ArchiveRules.reach(member.location, backup, true)
+                                            >= all.get(0).last()
+                            : backup.backup().equals(object.name()));
             require(member.location.fault == Fault.FULL && !lastGood, Rule.KEPT, object.name());
         }
     }
