@@ -16,6 +16,7 @@ import org.apiguardian.api.API;
  * @param connections reports which members are connected
  * @param quarantine knows the outvoted members
  */
+// More than seven components: one per part
 @API(status = API.Status.INTERNAL)
 public record Replication(
         Consensus consensus,

@@ -225,7 +225,7 @@ final class OutvotedMembers implements AutoCloseable {
 
     private void repeat(Function<ServerProcess, CompletableFuture<?>> request, Predicate<ServerProcess> isDone) {
         await("the operator's request succeeds", () -> {
-            request.apply(any());
+            var unused = request.apply(any());
             pass(1_000);
             return running().stream().allMatch(isDone);
         });
@@ -234,7 +234,7 @@ final class OutvotedMembers implements AutoCloseable {
     private void write(int entries) {
         for (int left = entries; left > 0; left -= 20) {
             await("a quorum accepts writes", () -> {
-                CompletableFuture<?> last = null;
+                CompletableFuture<?> last = new CompletableFuture<>();
                 for (int i = 0; i < 20; i++) {
                     last = any().services()
                             .kv()
