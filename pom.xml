@@ -70,7 +70,6 @@
     <checks.phase>none</checks.phase>
     <assemble.phase>none</assemble.phase>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile> <!-- target/*-reports/*-output.txt -->
-    <surefire.printSummary>false</surefire.printSummary> <!-- no line for a class that passes -->
     <apiguardian.version>1.1.2</apiguardian.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -455,7 +454,6 @@
         <skipITs>false</skipITs>
         <checks.phase>verify</checks.phase>
         <assemble.phase>package</assemble.phase>
-        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
     <profile>
@@ -465,7 +463,6 @@
       <properties>
         <test.excludedTags></test.excludedTags>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
     <profile>
@@ -474,7 +471,6 @@
       <activation><property><name>groups</name></property></activation>
       <properties>
         <test.excludedTags></test.excludedTags>
-        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
     <profile>
