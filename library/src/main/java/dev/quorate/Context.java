@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Environment of the calls and recipes of one {@link Quorate}. Each namespace has its own. Thread-safe. */
 final class Context {
+    static final String IN_DOUBT = "the write may have taken effect: ";
+
     /**
      * A longer wait uses a timer instead of a timeout. On shutdown, Spring interrupts a thread that is still starting
      * the application only if its state is {@code WAITING}, and not {@code TIMED_WAITING}.
@@ -228,7 +230,7 @@ final class Context {
                 Throwable cause = causeOf(e);
                 boolean late = deadline - scheduler().nanos() <= Transients.CALL_PAUSE_NANOS;
                 if (remote || late || isClosed() || !Transients.ofBlockingCall(cause, write)) {
-                    throw failure(cause, write, client.store.outage().get());
+                    throw failure(cause, write, client.store.outage().get(), remote);
                 }
             }
             pause();
@@ -262,15 +264,16 @@ final class Context {
         return failure(
                 EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception(),
                 write,
-                client.store.outage().get());
+                client.store.outage().get(),
+                client.store.remote());
     }
 
     /** Returns the exception that the user gets for the failure of a future, with the current stack trace. */
     static QuorateException failure(Throwable failure, boolean write) {
-        return failure(failure, write, "");
+        return failure(failure, write, "", false);
     }
 
-    private static QuorateException failure(Throwable failure, boolean write, String outage) {
+    private static QuorateException failure(Throwable failure, boolean write, String outage, boolean remote) {
         Throwable cause = EtcdException.causeOf(failure);
         String detail = cause instanceof EtcdException known && !known.reason().isEmpty() ? known.reason() : outage;
         String text = cause instanceof InterruptedException
@@ -279,8 +282,8 @@ final class Context {
         if (cause instanceof EtcdException known && known.is(EtcdError.COMPACTED)) {
             return new CompactedException(text);
         } else if (write && !(cause instanceof EtcdException known && !known.isOutcomeUnknown())) {
-            return new UnknownOutcomeException("the write may have taken effect: " + text, cause);
+            return new UnknownOutcomeException(IN_DOUBT + text, cause, remote);
         }
-        return new QuorateException(text, cause);
+        return new QuorateException(text, cause, remote);
     }
 }

@@ -8,14 +8,17 @@ import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RequestOp;
+import dev.quorate.api.model.ResponseOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A put with a TTL. Each has a lease of its own, which is never renewed.
@@ -59,12 +62,16 @@ final class ExpiringPut {
         PutResponse response = discardIfRejected(
                 List.of(leased),
                 () -> context.write(() -> context.services().kv().put(leased.request)));
-        leased.applied(response);
+        leased.applied(response.prevKv());
         return response.header().revision();
     }
 
-    /** Executes a transaction that writes, with a lease for each of its puts that has a TTL. */
-    static TxnResponse run(Context context, TxnRequest txn, List<InTxn> ttls) {
+    /**
+     * Executes a transaction that writes, with a lease for each of its puts that has a TTL.
+     *
+     * @param send returns no responses of the operations if it has read the outcome from a receipt
+     */
+    static TxnResponse run(Context context, TxnRequest txn, List<InTxn> ttls, Function<TxnRequest, TxnResponse> send) {
         List<ExpiringPut> leased = new ArrayList<>();
         TxnResponse response = discardIfRejected(leased, () -> {
             List<RequestOp> success = new ArrayList<>(txn.success());
@@ -75,12 +82,12 @@ final class ExpiringPut {
                 leased.add(put);
                 branch.set(ttl.index, put.request);
             }
-            TxnRequest request = new TxnRequest(txn.compares(), success, failure);
-            return context.write(() -> context.services().kv().txn(request));
+            return send.apply(new TxnRequest(txn.compares(), success, failure));
         });
         for (int i = 0; i < ttls.size(); i++) {
             if (ttls.get(i).success == response.succeeded()) {
-                leased.get(i).applied((PutResponse) response.responses().get(ttls.get(i).index));
+                List<ResponseOp> all = response.responses();
+                leased.get(i).applied(all.isEmpty() ? null : ((PutResponse) all.get(ttls.get(i).index)).prevKv());
             } else {
                 leased.get(i).discard();
             }
@@ -104,8 +111,7 @@ final class ExpiringPut {
         context.client().keyLeases.discard(storedKey, request.lease());
     }
 
-    private void applied(PutResponse response) {
-        KeyValue before = response.prevKv();
+    private void applied(@Nullable KeyValue before) {
         long replaced = before != null && (before.lease() >>> Integer.SIZE) == mark(storedKey) ? before.lease() : 0;
         context.client().keyLeases.attached(storedKey, request.lease(), replaced);
     }

@@ -26,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  * text with an unpaired surrogate is an {@link IllegalArgumentException}.
  *
  * <p>While the store has no leader or cannot be reached, a read is repeated until the
- * {@linkplain QuorateBuilder#timeLimit time limit}. A write is repeated only if it was certainly not accepted. If a
- * write fails and may still take effect, it throws {@link UnknownOutcomeException}; after any other
- * {@link QuorateException} nothing has changed. An interrupt ends a call with one of these two and leaves the flag of
- * the thread set, unless the method declares {@link InterruptedException}.
+ * {@linkplain QuorateBuilder#timeLimit time limit}. A write is repeated only if it was certainly not accepted, or has a
+ * {@linkplain Txn#commitOnce(String, Duration) receipt}. If a write fails and may still take effect, it throws
+ * {@link UnknownOutcomeException}; after any other {@link QuorateException} nothing has changed. An interrupt ends a
+ * call with one of these two and leaves the flag of the thread set, unless the method declares
+ * {@link InterruptedException}.
  *
  * <p>Thread-safe. A program needs one instance for each store.
  */
@@ -174,7 +175,8 @@ public interface Quorate extends AutoCloseable {
     /**
      * Replaces a value with one that is computed from it, atomically. If another write comes between, the function is
      * called again with the new entry, as often as it takes. The change is never applied twice: after an
-     * {@link UnknownOutcomeException} it was applied once or not at all.
+     * {@link UnknownOutcomeException} it was applied once or not at all. To retry safely, {@linkplain #update(String,
+     * String, Duration, Function) pass a receipt key}.
      *
      * <p>A key that this client has {@linkplain #register(String, String) registered} stays so, with the new value. Any
      * other key loses its lease or TTL, as with a put.
@@ -189,6 +191,32 @@ public interface Quorate extends AutoCloseable {
 
     /** Like {@link #update(String, Function)}, for bytes. */
     Entry update(Bytes key, Function<Optional<Entry>, Bytes> change);
+
+    /**
+     * Like {@link #update(String, Function)}, but retries after a lost response, and is safe to call again. While the
+     * receipt exists, a call with that receipt key changes nothing, does not run the function, and returns the entry
+     * that the first call stored.
+     *
+     * <p>The rules of {@link Txn#commitOnce(String, Duration)} apply, except that only a successful update writes the
+     * receipt, and that the timeout starts again after each run of the function. The receipt contains a copy of the new
+     * value. So the value counts twice towards the request size, and users who may read the receipt can see it.
+     *
+     * @param receipt a key that identifies this one change, such as {@code "receipts/" + requestId}
+     * @param receiptTtl the TTL of the receipt, not of the updated key; must be longer than all retries
+     */
+    default Entry update(String key, String receipt, Duration receiptTtl, Function<Optional<Entry>, String> change) {
+        Arguments.present(change, "function");
+        return update(
+                Arguments.key(key),
+                Arguments.utf8(receipt, "receipt key"),
+                receiptTtl,
+                now -> Arguments.utf8(change.apply(now), "result of the function"));
+    }
+
+    /** Like {@link #update(String, String, Duration, Function)}, for bytes. */
+    default Entry update(Bytes key, Bytes receipt, Duration receiptTtl, Function<Optional<Entry>, Bytes> change) {
+        throw lacks("update with a receipt");
+    }
 
     /** Returns an empty transaction. */
     Txn txn();

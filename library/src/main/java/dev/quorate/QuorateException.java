@@ -4,6 +4,7 @@ package dev.quorate;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.recipe.Transients;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +16,29 @@ import org.jspecify.annotations.Nullable;
 public class QuorateException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    private final boolean remote;
+
     /** Creates the exception. */
     public QuorateException(String message, @Nullable Throwable cause) {
+        this(message, cause, false);
+    }
+
+    QuorateException(String message, @Nullable Throwable cause, boolean remote) {
         super(message, cause);
+        this.remote = remote;
+    }
+
+    /**
+     * Returns whether the failure may be transient, so that the same call can succeed later: a timeout, a lost
+     * connection, an election or an overloaded member. It is false for a rejection, such as a missing permission or a
+     * full store, and after an interrupt, a compaction, a lost lock or the shutdown of an embedded member.
+     *
+     * <p>This does not say that a retry is safe. After an {@link UnknownOutcomeException}, a retry can apply a write
+     * twice, unless the write has a {@linkplain Txn#commitOnce(String, java.time.Duration) receipt}.
+     */
+    public boolean mayPass() {
+        Throwable cause = getCause();
+        return cause != null && Transients.mayPass(cause, remote);
     }
 
     /** Returns the status code of the store; {@code CANCELED} after an interrupt, and otherwise {@code UNKNOWN}. */

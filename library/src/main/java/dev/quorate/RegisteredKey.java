@@ -6,6 +6,7 @@ import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.model.PutRequest;
 import dev.quorate.recipe.Claim;
 import dev.quorate.recipe.StandingClaim;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** A key that exists while its client lives. */
@@ -68,12 +71,14 @@ final class RegisteredKey implements Registration {
     }
 
     /** Commits the transaction of an update. If this client has registered the key, it stays so with the new value. */
-    static Txn.Result update(Context context, KeyValue read, Bytes next, Txn unchanged) {
+    static <T> T update(
+            Context context, KeyValue read, Bytes next, Function<PutRequest, T> commit, Predicate<T> stored) {
+        PutRequest put = Txn.put(read.key(), next);
         RegisteredKey owner = context.client().registrations.get(read.lease());
         if (owner == null || !owner.context.storedKey(owner.key).equals(context.storedKey(read.key()))) {
-            return unchanged.then(Txn.put(read.key(), next)).commit();
+            return commit.apply(put);
         }
-        return owner.write(next, false, unchanged.then(Txn.put(read.key(), next).withLease(read.lease()))::commit);
+        return owner.write(next, () -> commit.apply(put.withLease(read.lease())), stored);
     }
 
     @Override
@@ -83,7 +88,7 @@ final class RegisteredKey implements Registration {
         if (over.isDone()) {
             throw new IllegalStateException("the registration has ended");
         }
-        return write(next, true, () -> putIfOwn(next, lease)).succeeded();
+        return write(next, () -> putIfOwn(next, lease), result -> true).succeeded();
     }
 
     private Txn.Result putIfOwn(Bytes next, long id) {
@@ -97,9 +102,9 @@ final class RegisteredKey implements Registration {
      * Writes a new value. Meanwhile the claims wait for the outcome, so they write neither an outdated value nor one
      * that the store has refused.
      *
-     * @param always whether the value counts also if the conditions of the transaction are false
+     * @param counts whether the registration has the new value after a result
      */
-    private Txn.Result write(Bytes next, boolean always, Supplier<Txn.Result> commit) {
+    private <T> T write(Bytes next, Supplier<T> commit, Predicate<T> counts) {
         try {
             writing.lockInterruptibly();
         } catch (InterruptedException e) {
@@ -109,8 +114,8 @@ final class RegisteredKey implements Registration {
         CompletableFuture<Bytes> outcome = new CompletableFuture<>();
         value = outcome;
         try {
-            Txn.Result result = commit.get();
-            kept = always || result.succeeded() ? next : kept;
+            T result = commit.get();
+            kept = counts.test(result) ? next : kept;
             return result;
         } catch (UnknownOutcomeException e) {
             kept = next;

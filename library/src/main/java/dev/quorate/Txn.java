@@ -12,13 +12,16 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
+import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.ResponseOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
+import dev.quorate.recipe.Receipt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apiguardian.api.API;
 
 /**
@@ -120,9 +123,57 @@ public final class Txn {
         if (onlyReads(request)) {
             return new Result(context.read(() -> context.services().kv().txn(request)));
         }
-        TxnResponse response = ExpiringPut.run(context, request, ttls);
+        return new Result(
+                write(leased -> context.write(() -> context.services().kv().txn(leased))));
+    }
+
+    /**
+     * Executes the transaction once, even if responses are lost. Either branch also writes a receipt, atomically. The
+     * call retries each failure that {@linkplain QuorateException#mayPass may pass}, until it knows the outcome or
+     * {@linkplain QuorateBuilder#timeLimit times out}.
+     *
+     * <p>While the receipt exists, a call with that receipt key, from any process, changes nothing and returns the
+     * first outcome. The transactions are not compared. So to try again after a failed condition, use a new receipt
+     * key.
+     *
+     * <p>One call never writes twice, whatever the TTL. But after the receipt has expired, another call executes the
+     * transaction again. Do not write or delete a receipt yourself.
+     *
+     * <p>The user needs the permissions to read and to write the receipt key. The receipt counts as two operations
+     * towards the store's {@code max-txn-ops}.
+     *
+     * @param receipt a key in this namespace that identifies this one write, such as {@code "receipts/" + requestId}
+     * @param receiptTtl must be longer than all retries, including the caller's own. It counts from the start of the
+     *     call that writes the receipt, and is rounded like {@linkplain Quorate#put(String, String, Duration) any TTL}
+     * @throws UnknownOutcomeException if the outcome is still unknown; within the TTL, call again with the same receipt
+     *     key
+     * @throws QuorateException if this call has changed nothing, for example because the receipt key has other data.
+     *     The outcome of an earlier call then stays unknown
+     * @throws IllegalArgumentException if an operation is a read, whose result a receipt cannot reproduce
+     */
+    public Outcome commitOnce(String receipt, Duration receiptTtl) {
+        return commitOnce(Arguments.utf8(receipt, "receipt key"), receiptTtl);
+    }
+
+    /** Like {@link #commitOnce(String, Duration)}, for bytes. */
+    public Outcome commitOnce(Bytes receipt, Duration receiptTtl) {
+        if (hasRead(request)) {
+            throw new IllegalArgumentException(
+                    "commitOnce returns no values, but the transaction has a read; read before or after the call");
+        }
+        try (OnceCall call = new OnceCall(context, receipt, receiptTtl)) {
+            TxnResponse response = write(leased -> {
+                Receipt.Outcome done = call.commit(leased);
+                return new TxnResponse(ResponseHeader.ofRevision(done.revision()), done.succeeded(), done.responses());
+            });
+            return new Outcome(response.succeeded(), response.header().revision());
+        }
+    }
+
+    private TxnResponse write(Function<TxnRequest, TxnResponse> send) {
+        TxnResponse response = ExpiringPut.run(context, request, ttls, send);
         (response.succeeded() ? request.success() : request.failure()).forEach(context::written);
-        return new Result(response);
+        return response;
     }
 
     private TxnResponse checkConditions() {
@@ -145,6 +196,13 @@ public final class Txn {
                 || (operation instanceof TxnRequest nested
                         && nested.success().stream().allMatch(Txn::onlyReads)
                         && nested.failure().stream().allMatch(Txn::onlyReads));
+    }
+
+    private static boolean hasRead(RequestOp operation) {
+        return operation instanceof RangeRequest
+                || (operation instanceof TxnRequest nested
+                        && (nested.success().stream().anyMatch(Txn::hasRead)
+                                || nested.failure().stream().anyMatch(Txn::hasRead)));
     }
 
     /** Returns the condition that a key exists. */
@@ -235,6 +293,32 @@ public final class Txn {
     /** Returns the operation that deletes all keys with a prefix. The empty prefix means all keys. */
     public static DeleteRangeRequest deletePrefix(Bytes prefix) {
         return DeleteRangeRequest.of(KeyRange.prefix(Arguments.present(prefix, "prefix")));
+    }
+
+    /** The outcome that a {@linkplain #commitOnce(String, Duration) receipt} records. Immutable. */
+    public static final class Outcome {
+        private final boolean succeeded;
+        private final long revision;
+
+        private Outcome(boolean succeeded, long revision) {
+            this.succeeded = succeeded;
+            this.revision = revision;
+        }
+
+        /** Returns whether all conditions held, so that the operations of {@link #then} were executed. */
+        public boolean succeeded() {
+            return succeeded;
+        }
+
+        /** Returns the revision of the writes and of the receipt. */
+        public long revision() {
+            return revision;
+        }
+
+        @Override
+        public String toString() {
+            return "Outcome[" + (succeeded ? "then" : "otherwise") + ", revision " + revision + "]";
+        }
     }
 
     /** The outcome of a transaction. An index is the position of an operation in the list that was executed. */

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A write has got no answer, because of the time limit, a change of the leader, a lost connection or an interrupt. It
- * may have taken effect, or may still do so. It was sent once, so it takes effect at most once.
+ * may have taken effect, or may still do so. It takes effect at most once: it was sent once, or has a
+ * {@linkplain Txn#commitOnce(String, java.time.Duration) receipt}.
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class UnknownOutcomeException extends QuorateException {
@@ -15,5 +16,9 @@ public final class UnknownOutcomeException extends QuorateException {
     /** Creates the exception. */
     public UnknownOutcomeException(String message, @Nullable Throwable cause) {
         super(message, cause);
+    }
+
+    UnknownOutcomeException(String message, @Nullable Throwable cause, boolean remote) {
+        super(message, cause, remote);
     }
 }

@@ -97,6 +97,40 @@ class FailuresTest {
                 .matches(failure -> failure.is(error));
     }
 
+    @ParameterizedTest
+    @EnumSource(
+            names = {"LEADER_CHANGED", "NO_LEADER", "TIMEOUT", "CONTEXT_DEADLINE_EXCEEDED", "REQUEST_TOO_MANY_REQUESTS"
+            })
+    void anOutageMayPass(EtcdError error) {
+        assertThatExceptionOfType(QuorateException.class)
+                .isThrownBy(() -> patient(error).put("key", "value"))
+                .matches(QuorateException::mayPass);
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            names = {"PERMISSION_DENIED", "NO_SPACE", "REQUEST_TOO_LARGE", "COMPACTED", "STOPPED", "NO_PASSWORD_USER"})
+    void aRejectionOrAShutdownDoesNotPass(EtcdError error) {
+        assertThatExceptionOfType(QuorateException.class)
+                .isThrownBy(() -> patient(error).put("key", "value"))
+                .matches(failure -> !failure.mayPass());
+    }
+
+    @Test
+    void aTimeoutOfCommitOnceIsAnUnknownOutcomeOnlyAfterTheGrant() {
+        Quorate store = open(
+                Duration.ofMillis(10),
+                new CompletableFuture<>(),
+                new LeaseGrantResponse(HEADER, 1, 60),
+                new CompletableFuture<>());
+        for (Class<?> expected : List.of(QuorateException.class, UnknownOutcomeException.class)) {
+            assertThatExceptionOfType(QuorateException.class)
+                    .isThrownBy(() -> store.txn().commitOnce("receipt", Duration.ofMinutes(1)))
+                    .isExactlyInstanceOf(expected)
+                    .matches(QuorateException::mayPass);
+        }
+    }
+
     @Test
     void aPutWithATtlRepeatsItsGrantAndRevokesOnlyAfterARefusal() {
         LeaseGrantResponse granted = new LeaseGrantResponse(HEADER, 1, 60);

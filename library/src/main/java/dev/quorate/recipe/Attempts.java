@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Calls and pauses that are canceled together. Repeats calls whose failure may pass. Thread-safe. */
@@ -34,12 +35,21 @@ final class Attempts {
 
     /** Makes a call until it succeeds or fails permanently. It must be safe to apply the call twice. */
     <T> CompletableFuture<T> repeat(Supplier<CompletableFuture<T>> call) {
+        return repeat(call, failure -> !isFinalStop(failure) && Transients.ofRecipe(failure));
+    }
+
+    /** Like {@link #repeat(Supplier)}, with the caller's choice of failures to retry. */
+    <T> CompletableFuture<T> repeat(Supplier<CompletableFuture<T>> call, Predicate<Throwable> retried) {
         CompletableFuture<T> result = track(new CompletableFuture<>());
-        attempt(call, result, 0);
+        attempt(call, retried, result, 0);
         return result;
     }
 
-    private <T> void attempt(Supplier<CompletableFuture<T>> call, CompletableFuture<T> result, int failures) {
+    private <T> void attempt(
+            Supplier<CompletableFuture<T>> call,
+            Predicate<Throwable> retried,
+            CompletableFuture<T> result,
+            int failures) {
         if (result.isDone()) {
             return;
         }
@@ -48,9 +58,9 @@ final class Attempts {
                 .whenComplete((answer, failure) -> {
                     if (failure == null) {
                         result.complete(answer);
-                    } else if (!isFinalStop(failure) && Transients.ofRecipe(failure)) {
+                    } else if (retried.test(failure)) {
                         log.failed(failure);
-                        var unusedToo = pause(failures).thenRun(() -> attempt(call, result, failures + 1));
+                        var unusedToo = pause(failures).thenRun(() -> attempt(call, retried, result, failures + 1));
                     } else {
                         result.completeExceptionally(EtcdException.causeOf(failure));
                     }

@@ -4,6 +4,7 @@ package dev.quorate.recipe;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import java.util.List;
 import org.apiguardian.api.API;
 
 /**
@@ -33,6 +34,14 @@ public final class Transients {
     private static final String UNAVAILABLE_PREFIX = "rpc error: code = Unavailable ";
     private static final String STOPPED_PREFIX = EtcdError.STOPPED.text() + "; ";
 
+    /** Failures that the same request meets again, although a recipe retries them. */
+    private static final List<EtcdError> LASTING = List.of(
+            EtcdError.COMPACTED,
+            EtcdError.NO_PASSWORD_USER,
+            EtcdError.PASSWORD_TOO_LONG,
+            EtcdError.TOKEN_VERIFY_ONLY,
+            EtcdError.UNKNOWN_METHOD);
+
     private Transients() {}
 
     /** Returns whether a blocking call to an embedded member is repeated. */
@@ -41,6 +50,14 @@ public final class Transients {
                 && !known.is(EtcdError.STOPPED)
                 && (known.code() == StatusCode.UNAVAILABLE || known.is(EtcdError.PROPOSAL_DROPPED))
                 && !(write && known.isOutcomeUnknown());
+    }
+
+    /** Returns whether the same request may succeed later. Only a remote client can leave a stopped member. */
+    public static boolean mayPass(Throwable failure, boolean remote) {
+        return EtcdException.causeOf(failure) instanceof EtcdException known
+                && ofRecipe(known)
+                && (remote || !known.is(EtcdError.STOPPED))
+                && LASTING.stream().noneMatch(known::is);
     }
 
     /** Returns whether a watch or view continues. */

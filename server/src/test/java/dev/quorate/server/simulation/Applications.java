@@ -24,6 +24,7 @@ final class Applications {
     private final List<Application> running = new ArrayList<>();
     private final List<Application> crashed = new ArrayList<>(); // until their last requests have arrived
     private final Holds holds;
+    private final OnceWrites onceWrites;
     private int started;
     private int registered;
 
@@ -32,6 +33,7 @@ final class Applications {
         this.members = members;
         this.tally = tally;
         holds = new Holds(world, tally);
+        onceWrites = new OnceWrites(world, tally);
     }
 
     /** Called after each event of the cluster. */
@@ -85,11 +87,12 @@ final class Applications {
     }
 
     private Use newUse(Application app) {
-        return switch (world.dice(10)) {
+        return switch (world.dice(15)) {
             case 0, 1, 2, 3 -> new LockUse(app, holds, "r-lock" + world.dice(3));
             case 4 -> new LeadUse(app, holds);
             case 5 -> new RegistrationUse(app, holds, Bytes.utf8("r-service/" + ++registered));
             case 6, 7, 8 -> new WatchUse(app, someRange());
+            case 9, 10, 11, 12, 13 -> new OnceUse(app, onceWrites);
             default -> new ViewUse(app, someRange());
         };
     }
@@ -144,6 +147,7 @@ final class Applications {
         }
         crashed.removeIf(app -> app.channels.stream().allMatch(SimulatedChannel::isIdle));
         holds.check();
+        onceWrites.check();
         return busy;
     }
 
@@ -157,6 +161,7 @@ final class Applications {
             app.process.pause(0);
             app.channels.forEach(channel -> channel.stall(0, 0));
             app.channels.forEach(channel -> channel.delayWrites(0));
+            app.channels.forEach(channel -> channel.loseResponses(0));
             app.uses.forEach(Use::onRepair);
         }
         long settled = world.nanos() + FAULT_MILLIS_MAX * 1_000_000L; // keys of lost leases still look like a recovery

@@ -39,6 +39,7 @@ final class SimulatedChannel implements Channel {
     private long requestsHeldUntilNanos;
     private long responsesHeldUntilNanos;
     private int lateWritesLeft;
+    private int lostResponsesLeft;
     private boolean closed;
 
     SimulatedChannel(ServerWorld world, ClientProcess client, ServerMember member) {
@@ -56,6 +57,11 @@ final class SimulatedChannel implements Channel {
     /** Lets some transactions time out at once, and executes them seconds later, as a member may. Zero ends that. */
     void delayWrites(int count) {
         lateWritesLeft = count;
+    }
+
+    /** Lets some transactions time out after the member has executed them. Zero ends that. */
+    void loseResponses(int count) {
+        lostResponsesLeft = count;
     }
 
     /** Breaks the connection and loses some of its last requests. Returns whether it had calls. */
@@ -319,6 +325,11 @@ final class SimulatedChannel implements Channel {
 
         @Override
         public void onResponse(Bytes response) {
+            if (lostResponsesLeft > 0 && method.equals(KvMethods.TXN)) {
+                lostResponsesLeft--;
+                onEnd(EtcdError.TIMEOUT.exception(), false);
+                return;
+            }
             carry(() -> {
                 unreadResponses++;
                 unread.add(() -> {

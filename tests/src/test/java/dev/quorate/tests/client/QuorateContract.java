@@ -72,6 +72,13 @@ abstract class QuorateContract {
     }
 
     @Nested
+    class Receipts extends ReceiptCases {
+        Receipts() {
+            super(QuorateContract.this);
+        }
+    }
+
+    @Nested
     class Keys extends KeyCases {
         Keys() {
             super(QuorateContract.this);

@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.recipe.Receipt;
+import dev.quorate.recipe.Transients;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** One blocking call with a {@link Receipt}. */
+final class OnceCall implements AutoCloseable {
+    private final Context context;
+    private final Receipt receipt;
+    private volatile String lastFailure = "";
+
+    OnceCall(Context context, Bytes receiptKey, Duration ttl) {
+        context.requireOpen();
+        this.context = context;
+        receipt = new Receipt(
+                context.services(),
+                context.scheduler(),
+                Arguments.notEmpty(receiptKey, "receipt key"),
+                ExpiringPut.seconds(ttl),
+                this::retries);
+    }
+
+    Receipt.Outcome commit(TxnRequest txn) {
+        return await(() -> receipt.commit(txn));
+    }
+
+    Entry update(Bytes key, Function<Optional<Entry>, Bytes> change) {
+        Bytes storedKey = context.storedKey(key);
+        Receipt.Outcome outcome = await(() -> receipt.read(key, storedKey));
+        while (!outcome.succeeded()) {
+            List<KeyValue> current = outcome.current();
+            Bytes next = Arguments.present(change.apply(Entry.first(current)), "result of the function");
+            KeyValue read = DefaultQuorate.orAbsent(current, key);
+            outcome = RegisteredKey.update(
+                    context,
+                    read,
+                    next,
+                    put -> await(() -> receipt.swap(put, read.modRevision(), storedKey)),
+                    done -> done.succeeded() && done.value().equals(next));
+        }
+        context.written(Txn.put(key, outcome.value()));
+        return new Entry(key, outcome.value(), outcome.revision());
+    }
+
+    private Receipt.Outcome await(Supplier<CompletableFuture<Receipt.Outcome>> request) {
+        try {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            } else if (context.isClosed()) {
+                throw Context.failure(EtcdError.CONTEXT_CANCELED.exception(), false);
+            }
+            Receipt.Outcome outcome = context.await(request.get(), context.client().limitNanos);
+            context.client().cleanup.answered();
+            return outcome;
+        } catch (InterruptedException e) {
+            throw Context.interrupted(e, receipt.end());
+        } catch (TimeoutException e) {
+            throw failure(context.timeout(false), lastFailure);
+        } catch (QuorateException e) {
+            throw failure(e, e.is(EtcdError.LEASE_NOT_FOUND) ? "; choose TTLs that are longer than all retries" : "");
+        }
+    }
+
+    private boolean retries(Throwable failure) {
+        lastFailure = "; the last failed attempt got: " + FailureText.of(EtcdException.causeOf(failure));
+        return !context.isClosed()
+                && Transients.mayPass(failure, context.client().store.remote());
+    }
+
+    /** Ends the call. Even if the last attempt was rejected, an earlier one may have written. */
+    private QuorateException failure(QuorateException last, String detail) {
+        String text = last.getMessage() + detail;
+        return receipt.end()
+                ? new UnknownOutcomeException(Context.IN_DOUBT + text, last.getCause())
+                : new QuorateException(text, last.getCause());
+    }
+
+    @Override
+    public void close() {
+        receipt.end();
+    }
+}
