@@ -74,7 +74,8 @@ public final class PartitionedWorker implements AutoCloseable {
 
     /**
      * A write whose outcome is unknown may have taken effect, or may still do so. It is safe to retry because of its
-     * condition on the revision: of all attempts, at most one succeeds.
+     * condition on the revision: of all attempts, at most one succeeds. That is enough here, because the worker reads
+     * its progress again. A caller that must know whether its own write won needs {@code commitOnce}.
      */
     private void save(String key, Hold hold, long revision, Progress next) throws InterruptedException {
         while (hold.isHeld()) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.Quorate;
+import dev.quorate.tests.harness.FaultyWrites;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -118,10 +120,32 @@ class DocumentsTest {
     @ParameterizedTest
     @MethodSource("blocks")
     void printsTheAnnouncedLines(Block block, @TempDir Path directory) throws Exception {
+        try (Quorate store = Quorate.open("mem:")) {
+            run(block, store, directory);
+        }
+    }
+
+    static Stream<Block> blocksWithReceipts() throws IOException {
+        return blocks().stream().filter(block -> block.code.contains("receipts/"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("blocksWithReceipts")
+    void printsTheSameIfEachFirstResponseIsLost(Block block, @TempDir Path directory) throws Exception {
+        AtomicInteger writes = new AtomicInteger();
+        FaultyWrites faults = send -> writes.incrementAndGet() % 2 == 1 ? FaultyWrites.loseResponse(send) : send.get();
+        try (Quorate store = Quorate.open("mem:");
+                Quorate faulty = Quorate.builder(FaultyWrites.around(store.services(), faults))
+                        .open()) {
+            run(block, faulty, directory);
+        }
+        assertThat(writes).hasValueGreaterThan(1);
+    }
+
+    private void run(Block block, Quorate store, Path directory) throws Exception {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         try (URLClassLoader loader = new URLClassLoader(
-                        new URL[] {classes.toUri().toURL()}, getClass().getClassLoader());
-                Quorate store = Quorate.open("mem:")) {
+                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
             Class<?> program = loader.loadClass(block.className());
             program.getField("store").set(null, store);
             program.getField("directory").set(null, directory);
