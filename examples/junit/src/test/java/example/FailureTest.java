@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package example;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -36,5 +37,18 @@ class FailureTest {
         cluster.expire(hold);
 
         assertFalse(store.txn().when(hold.guard()).then(Txn.put("invoices-last", "42")).commit().succeeded());
+    }
+
+    @Test
+    void sellsOnceIfTheResponseIsLost(TestCluster cluster) {
+        Quorate store = cluster.client(options -> options.timeLimit(Duration.ofMinutes(2)));
+        store.put("stock/tea", "3");
+
+        cluster.loseNextResponse("stock/");
+        store.update("stock/tea", "receipts/order-17", Duration.ofHours(1),
+                now -> String.valueOf(Integer.parseInt(now.orElseThrow().text()) - 1));
+
+        assertEquals(1, cluster.lostResponses());
+        assertEquals("2", store.get("stock/tea").orElseThrow().text());
     }
 }

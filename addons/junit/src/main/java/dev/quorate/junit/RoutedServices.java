@@ -2,6 +2,7 @@
 package dev.quorate.junit;
 
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Cluster;
@@ -103,7 +104,7 @@ final class RoutedServices implements Services {
                     Function<Services, @Nullable Object> call =
                             services -> invoke(method, of.apply(identity.apply(services)), arguments);
                     if (method.getReturnType() == CompletableFuture.class) {
-                        return later(call);
+                        return later(call, arguments == null ? null : arguments[0]);
                     }
                     try (Router.Connection connection = connector.get()) {
                         return call.apply(connection.services);
@@ -111,7 +112,7 @@ final class RoutedServices implements Services {
                 }));
     }
 
-    private CompletableFuture<?> later(Function<Services, @Nullable Object> call) {
+    private CompletableFuture<?> later(Function<Services, @Nullable Object> call, @Nullable Object request) {
         CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
         try {
             Router.Connection connection = connector.get();
@@ -121,7 +122,10 @@ final class RoutedServices implements Services {
                     (CompletableFuture<?>) Objects.requireNonNull(call.apply(connection.services));
             result.whenComplete((value, failure) -> source.cancel(false));
             source.whenComplete((value, failure) -> {
-                if (failure == null) {
+                if (failure == null && connection.losesResponseTo(request)) {
+                    result.completeExceptionally(
+                            new EtcdException(StatusCode.UNAVAILABLE, "the test cluster has lost the response"));
+                } else if (failure == null) {
                     result.complete(value);
                 } else {
                     result.completeExceptionally(EtcdException.causeOf(failure));

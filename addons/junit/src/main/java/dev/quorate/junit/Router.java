@@ -13,9 +13,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Connects calls and streams to members, and ends those whose member they must leave. Thread-safe. */
 final class Router {
+    final ResponseLosses losses = new ResponseLosses();
+
     private final Set<Connection> open = new HashSet<>();
     private boolean closed;
 
@@ -31,6 +34,10 @@ final class Router {
         private Connection(Services services, BooleanSupplier usable) {
             this.services = services;
             this.usable = usable;
+        }
+
+        boolean losesResponseTo(@Nullable Object request) {
+            return losses.loses(request);
         }
 
         @Override

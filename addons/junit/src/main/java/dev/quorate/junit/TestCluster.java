@@ -302,6 +302,26 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
+     * Loses the response to the next write of a key with a prefix. The cluster executes the write, but the client sees
+     * a broken connection, so a plain write throws {@link UnknownOutcomeException}. A transaction counts if either
+     * branch writes such a key. Each call loses one more response.
+     *
+     * <p>This affects the clients from {@link #client()} and {@link TestMember#client()}, but not clients that connect
+     * to the {@link #endpoints}.
+     *
+     * @param prefix with the prefix of the namespace; empty for all keys, including those of locks and registrations
+     */
+    public synchronized void loseNextResponse(String prefix) {
+        requireOpen();
+        router.losses.add(Bytes.utf8(prefix));
+    }
+
+    /** Returns how many responses have been {@linkplain #loseNextResponse lost} so far. */
+    public int lostResponses() {
+        return router.losses.count();
+    }
+
+    /**
      * Ends the lease of a lock or a leadership, as if its holder had not renewed it. The next waiter then gets its
      * turn. The holder learns of it a moment later, through {@link Hold#lost}.
      *

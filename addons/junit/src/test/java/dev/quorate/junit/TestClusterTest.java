@@ -61,6 +61,37 @@ class TestClusterTest {
     }
 
     @Test
+    void losesOneResponseToAWriteOfThePrefix() {
+        try (TestCluster cluster = TestCluster.start(1)) {
+            Quorate store = patient(cluster);
+            cluster.loseNextResponse("shop/");
+            store.put("other", "1");
+            assertThat(store.get("shop/count")).isEmpty();
+            assertThat(cluster.lostResponses()).isZero();
+            assertThatThrownBy(() -> store.put("shop/count", "1"))
+                    .isInstanceOfSatisfying(
+                            UnknownOutcomeException.class,
+                            lost -> assertThat(lost.mayPass()).isTrue());
+
+            cluster.loseNextResponse("shop/");
+            cluster.loseNextResponse("shop/");
+            store.namespace("shop/")
+                    .update(
+                            "count",
+                            "receipt",
+                            Duration.ofHours(1),
+                            now -> now.orElseThrow().text() + "1");
+            assertThat(store.get("shop/count").orElseThrow().text()).isEqualTo("11");
+
+            cluster.loseNextResponse("shop/");
+            Quorate local = cluster.members().get(0).client(TestClusterTest::patient);
+            assertThatThrownBy(() -> local.deletePrefix("")).isInstanceOf(UnknownOutcomeException.class);
+            assertThat(store.list("")).isEmpty();
+            assertThat(cluster.lostResponses()).isEqualTo(4);
+        }
+    }
+
+    @Test
     void movesAClientWithItsViewAndHoldToTheMajority() throws InterruptedException {
         try (TestCluster cluster = TestCluster.start(3)) {
             Quorate store = patient(cluster);
