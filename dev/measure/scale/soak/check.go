@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-var deletable = regexp.MustCompile("^" + root + "(lease|lock|flood)/")
+var deletable = regexp.MustCompile("^" + root + "(lease|lock|flood|receipt)/")
 
 // checker judges a history. It prints the first violation of each rule in a line that begins with VIOLATED.
 type checker struct {

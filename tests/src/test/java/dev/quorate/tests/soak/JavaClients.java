@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.soak;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.Change;
 import dev.quorate.CompactedException;
 import dev.quorate.Entry;
@@ -11,15 +13,18 @@ import dev.quorate.QuorateException;
 import dev.quorate.Subscription;
 import dev.quorate.Txn;
 import dev.quorate.UnknownOutcomeException;
+import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.tests.soak.History.Line;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,28 +38,38 @@ import java.util.concurrent.atomic.AtomicLong;
 final class JavaClients implements AutoCloseable {
     static final String ROOT = "/soak/";
     private static final String BANK = ROOT + "bank/";
+    private static final String COUNT = ROOT + "count";
+    private static final Duration RECEIPT_TTL = Duration.ofMinutes(10); // longer than any outage
     private static final int ACCOUNTS = 5;
     private static final int TOTAL = 1000;
 
+    private final Cluster cluster;
     private final Quorate store;
     private final History history;
     private final Scenario scenario;
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "client"));
     private final List<Future<?>> workers = new ArrayList<>();
     private final AtomicLong writes = new AtomicLong();
-    private volatile boolean ending;
+    private final Queue<Long> numbers = new ConcurrentLinkedQueue<>(); // of the successful increments
+    private volatile boolean draining; // the workers begin no further step
+    private volatile boolean ending; // the counters also give up their retries
     private volatile long watched = 1;
 
     JavaClients(Cluster cluster, History history) {
         this.history = history;
+        this.cluster = cluster;
         scenario = cluster.scenario;
+        store = open(cluster, "app");
+    }
+
+    private static Quorate open(Cluster cluster, String user) {
         QuorateBuilder builder = Quorate.builder(Cluster.endpoints(cluster.voters))
                 .timeLimit(Duration.ofSeconds(4))
                 .ttl(Duration.ofSeconds(3));
-        if (scenario.mtls) {
+        if (cluster.scenario.mtls) {
             builder.trust(cluster.authorityFile()).identity(cluster.identity("client"), cluster.identity("client"));
         }
-        store = (scenario.auth ? builder.user("app", Cluster.PASSWORD) : builder).open();
+        return (cluster.scenario.auth ? builder.user(user, Cluster.PASSWORD) : builder).open();
     }
 
     /** Opens the accounts, which must precede all other clients, and starts the workers. */
@@ -69,6 +84,8 @@ final class JavaClients implements AutoCloseable {
         repeat("java-register-1", 160, this::register);
         repeat("java-register-2", 160, this::register);
         repeat("java-bank", 800, this::bank);
+        repeat("java-count-1", 1000, this::count);
+        repeat("java-count-2", 1000, this::count);
         repeat("java-lease", 2000, this::lease);
         repeat("java-lock", 1000, this::lock);
         repeat("java-watch", 500, this::watch);
@@ -85,7 +102,7 @@ final class JavaClients implements AutoCloseable {
     private void repeat(String client, int pauseMillisMax, Step step) {
         SplittableRandom random = scenario.random(client);
         workers.add(threads.submit(() -> {
-            while (!ending) {
+            while (!draining) {
                 step.run(client, random);
                 Conditions.pause(Duration.ofMillis(random.nextInt(pauseMillisMax)));
             }
@@ -167,6 +184,62 @@ final class JavaClients implements AutoCloseable {
         }
     }
 
+    /** Tries one increment, and retries it with the same receipt until its outcome is known. */
+    private void count(String client, SplittableRandom random) throws InterruptedException {
+        List<Entry> read = new ArrayList<>();
+        if (!call(new Line(client, "read count"), line -> store.get(COUNT).ifPresent(read::add))) {
+            return;
+        }
+        long next = read.isEmpty() ? 1 : Long.parseLong(read.get(0).text()) + 1;
+        Txn increment = store.txn()
+                .when(Txn.revisionIs(COUNT, read.isEmpty() ? 0 : read.get(0).revision()))
+                .then(Txn.put(COUNT, String.valueOf(next)));
+        String receipt = ROOT + "receipt/" + writes.incrementAndGet();
+        Call commit = line -> {
+            line.key = receipt;
+            Txn.Outcome outcome = increment.commitOnce(receipt, RECEIPT_TTL);
+            line.revision = outcome.revision();
+            if (outcome.succeeded()) {
+                line.number = next;
+                numbers.add(next);
+            }
+        };
+        while (!call(new Line(client, "count"), commit) && !ending) {
+            Conditions.pause(Duration.ofMillis(random.nextInt(500)));
+        }
+    }
+
+    /** Stops the workers of a healthy cluster, checks and returns the count, and revokes the receipts' long leases. */
+    long finishCounting() throws ExecutionException, InterruptedException {
+        draining = true;
+        Conditions.await("the outcome of each increment", () -> workers.stream().allMatch(Future::isDone));
+        requireRunning();
+        String stored = cluster.succeed(cluster.voters, "get --print-value-only " + COUNT)
+                .strip();
+        assertThat(stored).as("the count is exact").isEqualTo(String.valueOf(numbers.size()));
+        assertThat(numbers).as("each number is given out once").doesNotHaveDuplicates();
+        try (Quorate root = open(cluster, "root")) {
+            Cluster.retry("the revocation of the receipts", () -> revokeReceipts(root), String::isEmpty);
+        }
+        return numbers.size();
+    }
+
+    /** Returns why that must be retried, or nothing. */
+    private static String revokeReceipts(Quorate root) {
+        Leases leases = root.services().leases();
+        try {
+            root.get(COUNT); // lets the member catch up, because it lists the leases from its own state
+            for (long id : leases.leases().join().ids()) {
+                if (leases.timeToLive(id, false).join().grantedTtlSeconds() == RECEIPT_TTL.toSeconds()) {
+                    leases.revoke(id).join();
+                }
+            }
+            return "";
+        } catch (CompletionException | QuorateException e) {
+            return e.toString();
+        }
+    }
+
     private void lease(String client, SplittableRandom random) throws InterruptedException {
         String key = ROOT + "lease/" + client + "#" + writes.incrementAndGet();
         Line lease = write(client, "lease", key);
@@ -198,7 +271,7 @@ final class JavaClients implements AutoCloseable {
         try {
             watches.add(store.watch(ROOT, watched + 1, changes -> delivered(client, changes)));
             CompletableFuture<Void> ended = watches.get(0).ended().toCompletableFuture();
-            while (!ending && !ended.isDone()) {
+            while (!draining && !ended.isDone()) {
                 Conditions.pause(Duration.ofMillis(100));
             }
             ended.getNow(null);
@@ -248,6 +321,7 @@ final class JavaClients implements AutoCloseable {
     /** Lets the pending calls end, so that the history has each write. */
     @Override
     public void close() {
+        draining = true;
         ending = true;
         threads.shutdown();
         Conditions.await("the end of the Java clients", threads::isTerminated);

@@ -137,6 +137,9 @@ final class Soak {
                         .as("the Go clients run; see clients.log")
                         .isTrue();
             }
+            if (violations.isEmpty()) {
+                history.say("counted to " + javaClients.finishCounting());
+            }
         } finally {
             if (goClients != null) {
                 goClients.getOutputStream().close();
