@@ -16,10 +16,10 @@ import org.apiguardian.api.API;
  * }
  * }</pre>
  *
- * <p>A hold has a lease, which the client renews, and may use for another hold afterwards. It is lost when nine tenths
- * of the {@linkplain QuorateBuilder#ttl TTL} have passed since the last successful renewal was sent, when its key is
- * deleted or its lease revoked, after its {@linkplain #expireAfter maximum hold time}, or when its client is closed. A
- * lost connection alone is no loss. A loss is final.
+ * <p>A hold has a lease of its own, which the client renews. It is lost when nine tenths of the
+ * {@linkplain QuorateBuilder#ttl TTL} have passed since the last successful renewal was sent, when its key is deleted
+ * or its lease revoked, after its {@linkplain #expireAfter maximum hold time}, or when its client is closed. A lost
+ * connection alone is no loss. A loss is final.
  *
  * <p>A pause can come between any check and the action that follows it. So protect writes to this store with
  * {@link #guard}, and writes to other systems with {@link #token}.

@@ -126,7 +126,7 @@ final class KeyLeases {
         }
         var unused = CompletableFuture.completedFuture(due.next())
                 .thenComposeAsync(this::revokeIfUnused, executor)
-                .whenComplete((revoked, failure) -> checkNext(due, done));
+                .whenCompleteAsync((revoked, failure) -> checkNext(due, done), executor);
     }
 
     /** A member may list the keys of a lease before it has applied the put, so a linearizable check comes first. */

@@ -105,7 +105,8 @@ public interface Quorate extends AutoCloseable {
     /**
      * Stores a value that the store deletes after some time, also if this client is closed. A later write of the key
      * replaces the TTL with its own, or removes it. The key can stay longer, because each new leader of the cluster and
-     * each restart begin the TTL again. A user needs the permissions to read and to write the key.
+     * each restart may begin the TTL again, or continue it from an earlier checkpoint. A user needs the permissions to
+     * read and to write the key.
      *
      * @param ttl positive; rounded up to whole seconds, and to the minimum of the store, which is 2 s by default
      * @return the revision of the change

@@ -55,7 +55,7 @@ final class Attempts {
         }
         var unused = CompletableFuture.completedFuture(call)
                 .thenCompose(start -> track(start.get()))
-                .whenComplete((answer, failure) -> {
+                .handle((answer, failure) -> {
                     if (failure == null) {
                         result.complete(answer);
                     } else if (retried.test(failure)) {
@@ -64,7 +64,9 @@ final class Attempts {
                     } else {
                         result.completeExceptionally(EtcdException.causeOf(failure));
                     }
-                });
+                    return true;
+                })
+                .exceptionally(thrown -> result.completeExceptionally(EtcdException.causeOf(thrown)));
     }
 
     /** Completes after a pause that grows with the number of earlier failures. */
@@ -72,14 +74,19 @@ final class Attempts {
         return after(Transients.recipePauseNanos(failures));
     }
 
-    /** Makes one attempt of a call, and cancels it after some time. */
-    <T> CompletableFuture<T> once(Supplier<CompletableFuture<T>> call, long nanos) {
-        CompletableFuture<T> attempt;
+    /** Makes a call, and turns what it throws into a failure of its result. */
+    static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> call) {
         try {
-            attempt = track(call.get());
-        } catch (RuntimeException e) {
+            return call.get();
+        } catch (RuntimeException | Error e) {
+            WorkLog.logIfError(e);
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Makes one attempt of a call, and cancels it after some time. */
+    <T> CompletableFuture<T> once(Supplier<CompletableFuture<T>> call, long nanos) {
+        CompletableFuture<T> attempt = track(start(call));
         Future<?> timer = scheduler.schedule(() -> attempt.cancel(false), nanos);
         return attempt.whenComplete((answer, failure) -> timer.cancel(false));
     }

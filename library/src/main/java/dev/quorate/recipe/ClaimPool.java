@@ -10,12 +10,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
-import org.jspecify.annotations.Nullable;
 
-/** What the claims of one client reuse: leases and a watch stream. Thread-safe. */
+/** The spare leases and the watch stream of one client, whose claims all have the same TTL. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class ClaimPool {
-    /** Time for which an unused lease or stream is kept. */
+    /** Longest time for which an unused lease or stream is kept. */
     static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     /** Receives the deletions of one or more whole revisions. Must not block. */
@@ -25,7 +24,7 @@ public final class ClaimPool {
     }
 
     final SpareLeases spares;
-    final Bytes namespace;
+    private final Bytes namespace;
     private final SharedWatchStream stream;
 
     private ClaimPool(SpareLeases spares, SharedWatchStream stream, Bytes namespace) {
@@ -54,15 +53,6 @@ public final class ClaimPool {
     /** Returns this pool for claims whose services add a prefix to each key. */
     public ClaimPool in(Bytes prefix) {
         return new ClaimPool(spares, stream, prefix);
-    }
-
-    boolean reuses() {
-        return spares.isOpen();
-    }
-
-    @Nullable
-    ClaimLease takeLease() {
-        return spares.take(namespace);
     }
 
     /**

@@ -32,7 +32,7 @@ public final class Claims {
     private final Set<LockQueues.Waiter> waiters = new LinkedHashSet<>();
     private boolean closed;
 
-    /** Creates it for a remote cluster, with the TTL of each lease. It logs and reuses nothing. */
+    /** Creates it for a remote cluster, with the TTL of each lease. It logs and shares nothing. */
     public Claims(Scheduler scheduler, long ttlSeconds) {
         this(scheduler, ttlSeconds, false, new WorkLog(scheduler, null), null);
     }
@@ -41,7 +41,7 @@ public final class Claims {
      * Creates it.
      *
      * @param embedded whether the services are those of one member, so that its stop ends all claims
-     * @param pool of the same store and namespace as the services of all calls; null to reuse nothing
+     * @param pool of the same store and namespace as the services of all calls; null to share nothing
      */
     public Claims(Scheduler scheduler, long ttlSeconds, boolean embedded, WorkLog log, @Nullable ClaimPool pool) {
         this.pool = pool;
@@ -53,7 +53,7 @@ public final class Claims {
 
     /** Enters the queue of a lock or an election. */
     public Claim enqueue(Services services, Bytes name, Bytes value) {
-        return start(services, claim -> claim.enqueue(name, value, ttlSeconds, () -> true));
+        return start(services, claim -> claim.enqueue(name, value, ttlSeconds, () -> true, true));
     }
 
     /**

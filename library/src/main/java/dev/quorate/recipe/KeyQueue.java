@@ -76,6 +76,12 @@ public final class KeyQueue {
      * {@code until} completes before.
      */
     CompletableFuture<Void> awaitTurn(Bytes name, long createRevisionMax, CompletableFuture<?> until) {
+        return awaitTurn(name, createRevisionMax, until, new Steps(until::completeExceptionally));
+    }
+
+    /** The steps keep the stack flat if one predecessor after another is gone at once. */
+    private CompletableFuture<Void> awaitTurn(
+            Bytes name, long createRevisionMax, CompletableFuture<?> until, Steps steps) {
         RangeRequest request = RangeRequest.builder(KeyRange.prefix(prefix(name)))
                 .sort(SortTarget.CREATE, SortOrder.DESCEND)
                 .createRevisions(0, createRevisionMax)
@@ -87,7 +93,7 @@ public final class KeyQueue {
             }
             Bytes predecessor = last.kvs().get(0).key();
             return awaitDeletion(predecessor, last.header().revision(), until)
-                    .thenCompose(gone -> awaitTurn(name, createRevisionMax, until));
+                    .thenComposeAsync(gone -> awaitTurn(name, createRevisionMax, until, steps), steps);
         });
     }
 

@@ -30,6 +30,7 @@ final class LeaderObservation {
     private final Bytes name;
     private final Observer observer;
     private final FaultHandler faults;
+    private final Steps restarts = new Steps(this::end);
     private @Nullable SingleWatch watching;
     private boolean ended;
 
@@ -95,7 +96,7 @@ final class LeaderObservation {
         for (Event event : response.events()) {
             if (event.type() == EventType.DELETE) {
                 stopWatching();
-                start();
+                restarts.execute(this::start);
                 return;
             }
             notifyObserver(new LeaderResponse(response.header(), event.kv()));

@@ -5,6 +5,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.model.LeaseGrantRequest;
+import dev.quorate.api.model.LeaseGrantResponse;
 import dev.quorate.api.model.LeaseKeepAliveResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,7 +32,7 @@ public final class LeaseKeeper implements AutoCloseable {
     private final boolean exclusive;
     private final Consumer<LeaseKeepAliveResponse> onRenewal;
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
-    private volatile WorkLog log;
+    private final WorkLog log;
     private long validUntilNanos; // guarded by this, like the fields below
     private long intervalNanos;
     private int failures;
@@ -69,6 +70,14 @@ public final class LeaseKeeper implements AutoCloseable {
                 granted -> new LeaseKeeper(leases, granted.id(), scheduler, exclusive, log, response -> {})
                         .start(sentNanos, granted.ttlSeconds(), result));
         return result;
+    }
+
+    /** Keeps a lease whose grant was sent at an earlier time. */
+    static LeaseKeeper ofGrant(
+            Leases leases, LeaseGrantResponse granted, long sentNanos, Scheduler scheduler, WorkLog log) {
+        LeaseKeeper keeper = new LeaseKeeper(leases, granted.id(), scheduler, true, log, response -> {});
+        keeper.extend(sentNanos, granted.ttlSeconds());
+        return keeper;
     }
 
     /**
@@ -135,7 +144,7 @@ public final class LeaseKeeper implements AutoCloseable {
             return;
         }
         long sentNanos = scheduler.nanos();
-        CompletableFuture<LeaseKeepAliveResponse> call = leases.keepAlive(id);
+        CompletableFuture<LeaseKeepAliveResponse> call = Attempts.start(() -> leases.keepAlive(id));
         boolean wanted;
         synchronized (this) {
             renewal = call;
@@ -206,19 +215,9 @@ public final class LeaseKeeper implements AutoCloseable {
         return !ended && (!exclusive || scheduler.nanos() - validUntilNanos < 0);
     }
 
-    /** Returns whether the lease is held, and no renewal is overdue by more than a fifteenth of the TTL. */
-    synchronized boolean isFresh() {
-        return !ended && validUntilNanos - scheduler.nanos() > intervalNanos / 2 * 3;
-    }
-
     /** Returns the time between two renewals. */
     synchronized long intervalNanos() {
         return intervalNanos;
-    }
-
-    /** Changes the log of the renewals. */
-    void reportTo(WorkLog next) {
-        log = next;
     }
 
     /** Completes when the lease is lost, but not after {@link #close}. Callbacks must not block. */

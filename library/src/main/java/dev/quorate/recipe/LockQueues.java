@@ -84,11 +84,15 @@ public final class LockQueues {
         }
     }
 
-    /** Changes a queue under the monitor, and then makes the calls and callbacks that follow from the change. */
+    /**
+     * Changes a queue under the monitor, and then makes the calls and callbacks that follow from the change. Those run
+     * in a loop and never nested, because an embedded member may answer at once.
+     */
     private void change(Target target, Consumer<Queue> change) {
         List<Runnable> effects;
+        Queue queue;
         synchronized (this) {
-            Queue queue = queues.computeIfAbsent(target, Queue::new);
+            queue = queues.computeIfAbsent(target, Queue::new);
             change.accept(queue);
             queue.claimIfWanted();
             if (queue.waiters.isEmpty() && queue.holder == null) {
@@ -97,7 +101,7 @@ public final class LockQueues {
             effects = List.copyOf(queue.effects);
             queue.effects.clear();
         }
-        effects.forEach(Runnable::run);
+        effects.forEach(queue.steps::execute);
     }
 
     /** Returns the number of locks that have a local holder or waiter. */
@@ -110,6 +114,8 @@ public final class LockQueues {
         private final Set<Waiter> waiters = new LinkedHashSet<>();
         private final Set<Waiter> unanswered = new LinkedHashSet<>(); // they do not know yet that the lock is taken
         private final List<Runnable> effects = new ArrayList<>();
+        private final Steps steps;
+        private int expiries; // of shared claims, since the last answered write
         private List<Waiter> asking = List.of(); // the unanswered waiters when the shared claim sent its write
         private @Nullable Claim shared; // only while there are waiters
         private boolean sharedIsQueued;
@@ -117,6 +123,7 @@ public final class LockQueues {
 
         Queue(Target target) {
             this.target = target;
+            steps = new Steps(cause -> change(target, queue -> queue.fail(cause)));
         }
 
         void join(Waiter waiter) {
@@ -170,15 +177,33 @@ public final class LockQueues {
                 shared = claim;
                 sharedIsQueued = false;
                 asking = List.of();
-                effects.add(() -> start(claim, owner));
+                int failures = expiries;
+                effects.add(() -> start(claim, owner, failures));
             }
         }
 
-        private void start(Claim claim, Claims owner) {
-            var unused = claim.acquired()
-                    .whenComplete((key, failure) -> change(target, queue -> queue.onOutcome(claim, failure)));
-            var unusedToo = claim.entered().thenRun(() -> change(target, queue -> queue.onEntered(claim)));
-            claim.enqueue(target.name, target.holderName, owner.ttlSeconds(), () -> beforeWrite(claim));
+        /** A spare lease may have gone, so the first retry takes a new lease at once. Further retries back off. */
+        private void start(Claim claim, Claims owner, int failures) {
+            var unused =
+                    claim.acquired().whenComplete((key, failure) -> submit(queue -> queue.onOutcome(claim, failure)));
+            var unusedToo = claim.entered().thenRun(() -> submit(queue -> queue.onEntered(claim)));
+            Runnable enqueue = () -> claim.enqueue(
+                    target.name, target.holderName, owner.ttlSeconds(), () -> beforeWrite(claim), failures == 0);
+            if (failures < 2) {
+                enqueue.run();
+            } else {
+                claim.startAfter(failures - 2, enqueue);
+            }
+        }
+
+        /** Makes a change for a callback, whose future would hide a failure from the waiters. */
+        private void submit(Consumer<Queue> change) {
+            steps.execute(() -> change(target, change));
+        }
+
+        private void fail(Throwable cause) {
+            releaseShared();
+            List.copyOf(waiters).forEach(waiter -> remove(waiter, cause));
         }
 
         /** Returns whether the claim takes a place behind other keys. */
@@ -195,6 +220,7 @@ public final class LockQueues {
             if (shared != claim) {
                 return;
             }
+            expiries = 0;
             sharedIsQueued = claim.isQueued();
             if (sharedIsQueued) {
                 answer(List.copyOf(unanswered));
@@ -213,13 +239,15 @@ public final class LockQueues {
             if (shared != claim) {
                 return;
             }
-            if (failure != null) {
+            if (failure != null && Claim.isExpiry(failure)) {
+                expiries++;
                 releaseShared();
-                if (!Claim.isExpiry(failure)) {
-                    List.copyOf(waiters).forEach(waiter -> remove(waiter, EtcdException.causeOf(failure)));
-                }
+                return;
+            } else if (failure != null) {
+                fail(EtcdException.causeOf(failure));
                 return;
             }
+            expiries = 0;
             Waiter winner = first();
             shared = null;
             holder = claim;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * while the own one exists, so a hand-over needs no request. Further back, a key watches only itself and one key ahead,
  * so that a deletion reaches few clients however many wait.
  *
- * <p>A watcher may lag, and misses a restore behind a proxy, after which a reused lease still exists. So a turn after a
+ * <p>A watcher may lag, and misses a restore behind a proxy, after which the lease may still exist. So a turn after a
  * long wait is confirmed by a read, and the key is read as often as its lease is renewed.
  */
 final class QueuePlace {

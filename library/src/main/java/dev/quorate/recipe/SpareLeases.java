@@ -1,109 +1,102 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.recipe;
 
-import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Leases;
-import java.util.ArrayDeque;
+import dev.quorate.api.model.LeaseGrantRequest;
+import dev.quorate.api.model.LeaseGrantResponse;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.function.Predicate;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Leases without a key, which wait for the next claim, and are revoked if none comes soon. Thread-safe. */
+/**
+ * Leases that a busy client grants ahead, so that its next claims need not wait for a grant. Thread-safe.
+ *
+ * <p>A spare lease has never had a key, and serves one claim at most. It is not renewed: unless a claim takes it before
+ * its first renewal is due, it is revoked. Each call gets one attempt. After a failed grant, the next claim makes its
+ * own and reports the cause. After a failed revocation, the lease expires.
+ */
 final class SpareLeases {
-    /** Bounds the search for a lease of a namespace. */
-    private static final int SPARES_MAX = 256;
+    static final int SPARES_MAX = 64;
 
     private final Leases leases;
     private final Scheduler scheduler;
     private final long idleNanos;
-    private final WorkLog silent;
-    private final Deque<ClaimLease> spares = new ArrayDeque<>(); // guarded by this, like the fields below
-    private final List<CompletableFuture<?>> revocations = new ArrayList<>();
-    private @Nullable Future<?> timer;
+    private final List<Spare> spares = new ArrayList<>(); // guarded by this, like the fields below
+    private long busyUntilNanos;
     private boolean closed;
+
+    private static final class Spare {
+        final long sentNanos;
+        final long usableUntilNanos;
+        final CompletableFuture<Boolean> taken = new CompletableFuture<>(); // false if it is to be revoked
+        final CompletableFuture<Void> ended = new CompletableFuture<>();
+        volatile @Nullable LeaseGrantResponse granted;
+
+        Spare(long sentNanos, long lifeNanos) {
+            this.sentNanos = sentNanos;
+            usableUntilNanos = sentNanos + lifeNanos;
+        }
+    }
 
     SpareLeases(Leases leases, Scheduler scheduler, long idleNanos) {
         this.leases = leases;
         this.scheduler = scheduler;
         this.idleNanos = idleNanos;
-        silent = new WorkLog(scheduler, null);
-        closed = idleNanos == 0;
+        busyUntilNanos = scheduler.nanos();
     }
 
-    /** Returns the latest lease of a namespace whose renewals are on time, so that surplus ones grow old. */
-    synchronized @Nullable ClaimLease take(Bytes namespace) {
-        for (Iterator<ClaimLease> latest = spares.iterator(); latest.hasNext(); ) {
-            ClaimLease lease = latest.next();
-            if (lease.namespace.equals(namespace) && lease.keeper.isFresh()) {
-                latest.remove();
-                return lease;
+    /** Starts to renew the oldest usable lease, if any. Its TTL counts from the time at which its grant was sent. */
+    @Nullable
+    LeaseKeeper take(WorkLog log) {
+        for (Spare spare : all()) {
+            LeaseGrantResponse granted = spare.granted;
+            if (granted != null && scheduler.nanos() - spare.usableUntilNanos < 0 && spare.taken.complete(true)) {
+                return LeaseKeeper.ofGrant(leases, granted, spare.sentNanos, scheduler, log);
             }
         }
         return null;
     }
 
-    synchronized boolean isOpen() {
-        return !closed;
-    }
-
-    /** Takes over a lease that has no key and no write in doubt. Returns false if the caller must revoke it. */
-    synchronized boolean offer(ClaimLease lease) {
-        if (closed || spares.size() >= SPARES_MAX || isOld(lease)) {
-            return false;
-        }
-        lease.retire(silent);
-        spares.addFirst(lease);
-        if (timer == null) {
-            timer = scheduler.schedule(this::sweep, idleNanos / 2);
-        }
-        return true;
-    }
-
-    private boolean isOld(ClaimLease lease) {
-        return scheduler.nanos() - lease.lastKeyNanos() >= idleNanos;
-    }
-
-    private void sweep() {
-        revoke(this::isOld);
+    /** Called for each claim. Grants a lease if one that the previous claim had granted would still be usable. */
+    void refill(long ttlSeconds) {
+        long lifeNanos = Math.min(idleNanos, TimeUnit.SECONDS.toNanos(ttlSeconds) / 3);
+        Spare spare = new Spare(scheduler.nanos(), lifeNanos);
         synchronized (this) {
-            timer = spares.isEmpty() ? null : scheduler.schedule(this::sweep, idleNanos / 2);
-        }
-    }
-
-    /** Makes one attempt for each lease. It is no longer renewed, so it expires if that fails. */
-    private void revoke(Predicate<ClaimLease> which) {
-        List<ClaimLease> ended = new ArrayList<>();
-        synchronized (this) {
-            spares.removeIf(lease -> which.test(lease) && ended.add(lease));
-        }
-        for (ClaimLease lease : ended) {
-            lease.keeper.close();
-            CompletableFuture<?> revoked = CompletableFuture.completedFuture(lease.keeper.id())
-                    .thenCompose(leases::revoke)
-                    .handle((done, failure) -> true);
-            synchronized (this) {
-                revocations.removeIf(CompletableFuture::isDone);
-                revocations.add(revoked);
+            boolean busy = spare.sentNanos - busyUntilNanos < 0;
+            busyUntilNanos = spare.usableUntilNanos;
+            spares.removeIf(each -> each.ended.isDone());
+            if (closed || !busy || spares.size() >= SPARES_MAX) {
+                return;
             }
+            spares.add(spare);
         }
+        Future<?> timer = scheduler.schedule(() -> spare.taken.complete(false), lifeNanos);
+        var unused = Attempts.start(() -> leases.grant(new LeaseGrantRequest(ttlSeconds, 0)))
+                .thenCompose(granted -> {
+                    spare.granted = granted;
+                    return spare.taken.thenCompose(taken -> taken
+                            ? spare.taken
+                            : Attempts.start(() -> leases.revoke(granted.id())).thenApply(revoked -> false));
+                })
+                .whenComplete((taken, failure) -> {
+                    timer.cancel(false);
+                    spare.ended.complete(null);
+                });
     }
 
-    /** Revokes all leases and takes no more. The result completes when each revocation has ended. */
+    private synchronized List<Spare> all() {
+        return List.copyOf(spares);
+    }
+
+    /** Revokes all leases, also those whose grant is in flight. The result completes when those calls have ended. */
     CompletableFuture<Void> close() {
         synchronized (this) {
             closed = true;
-            if (timer != null) {
-                timer.cancel(false);
-            }
         }
-        revoke(lease -> true);
-        synchronized (this) {
-            return CompletableFuture.allOf(revocations.toArray(CompletableFuture<?>[]::new));
-        }
+        all().forEach(spare -> spare.taken.complete(false));
+        return CompletableFuture.allOf(all().stream().map(spare -> spare.ended).toArray(CompletableFuture<?>[]::new));
     }
 }

@@ -27,6 +27,7 @@ public final class StandingClaim {
     private final Function<Claim, CompletionStage<?>> task;
     private final Attempts pauses;
     private final WorkLog log;
+    private final Steps steps = new Steps(this::end);
     private final CompletableFuture<Void> entered = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final List<Claim> unrevoked = new ArrayList<>(); // guarded by this, like the next field
@@ -68,7 +69,7 @@ public final class StandingClaim {
                 .thenRun(() -> entered.complete(null))
                 .thenCompose(written -> claim.acquired())
                 .thenCompose(key -> task.apply(claim))
-                .whenComplete((done, failure) -> {
+                .whenComplete((done, failure) -> steps.execute(() -> {
                     claim.release();
                     if (failure != null
                             && (entered.isDone() ? pauses.isFinalStop(failure) : !Claim.isExpiry(failure))) {
@@ -76,11 +77,12 @@ public final class StandingClaim {
                     } else {
                         if (failure != null && !ended.isDone()) {
                             log.failed(failure);
+                            WorkLog.logIfError(failure);
                         }
                         int recent = scheduler.nanos() - startNanos < STABLE_NANOS ? failures : 0;
-                        var unusedToo = pauses.pause(recent).thenRun(() -> claim(recent + 1));
+                        var unusedToo = pauses.pause(recent).thenRun(() -> steps.execute(() -> claim(recent + 1)));
                     }
-                });
+                }));
     }
 
     private void end(Throwable cause) {

@@ -39,7 +39,15 @@ final class SystemScheduler implements Scheduler, ThreadFactory {
     @Override
     public Future<?> schedule(Runnable task, long delayNanos) {
         anchorBefore(delayNanos);
-        return timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        Runnable logged = () -> {
+            try {
+                task.run();
+            } catch (Error e) {
+                WorkLog.logIfError(e);
+                throw e;
+            }
+        };
+        return timer.schedule(logged, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     /**

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class WorkLog {
+    private static final String LOGGER = "dev.quorate.Quorate";
+
     /** Longer than an election or the restart of a member. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -66,6 +68,13 @@ public final class WorkLog {
         log(Level.WARNING, predicate + ": " + describe(thrown), thrown);
     }
 
+    /** Logs a failure if it is an {@link Error}, which a future or a timer would otherwise hide. */
+    static void logIfError(Throwable failure) {
+        if (EtcdException.causeOf(failure) instanceof Error error) {
+            System.getLogger(LOGGER).log(Level.ERROR, "a callback of the client has failed: " + describe(error), error);
+        }
+    }
+
     /** Logs an end that the user has not asked for. */
     public void ended(Throwable cause, String remedy) {
         warn("has ended: " + describe(cause) + "; " + remedy);
@@ -112,7 +121,7 @@ public final class WorkLog {
 
     private void log(Level level, String predicate, @Nullable Throwable thrown) {
         if (work != null) {
-            System.getLogger("dev.quorate.Quorate").log(level, oneLine(work.get() + " " + predicate), thrown);
+            System.getLogger(LOGGER).log(level, oneLine(work.get() + " " + predicate), thrown);
         }
     }
 }

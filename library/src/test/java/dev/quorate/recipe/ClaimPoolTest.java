@@ -8,17 +8,19 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The reuse of leases and of the watch stream, in virtual time. The TTL is 10 s. */
+/** Spare leases and the shared watch stream, in virtual time. The TTL is 10 s. */
 class ClaimPoolTest {
     private final LeasedStore store = new LeasedStore();
     private final ClaimPool pool = ClaimPool.of(store.services, store);
+    private final LockQueues queues = new LockQueues();
     private final Claims claims = new Claims(store, 10, true, new WorkLog(store, null), pool);
 
     @AfterEach
@@ -42,12 +44,15 @@ class ClaimPoolTest {
     }
 
     @Test
-    void holdsOfAnyLengthShareOneLeaseAndOneStream() {
+    void holdsOfAnyLengthShareAStreamButNoLease() {
         for (int hold = 0; hold < 100; hold++) {
             Claim claim = lock("m" + hold % 5);
             store.pass(hold * 100L);
-            assertThat(claim.key().lease()).isEqualTo(1);
+            assertThat(claim.key().key())
+                    .isEqualTo(
+                            KeyQueue.key(Bytes.utf8("m" + hold % 5), claim.key().lease()));
             assertThat(claim.release()).isTrue();
+            assertThat(store.leases).doesNotContain(claim.key().lease());
             assertThat(store.keys).isEmpty();
         }
         assertThat(store.openedStreams).isEqualTo(1);
@@ -55,6 +60,7 @@ class ClaimPoolTest {
 
     @Test
     void anIdleClientKeepsNothing() {
+        becomeBusy();
         Claim claim = lock("m");
         store.pass(1000);
         claim.release();
@@ -63,33 +69,81 @@ class ClaimPoolTest {
         assertThat(store.isIdle()).isTrue();
     }
 
-    @Test
-    void aLeaseServesOneClaimAtATime() {
-        holdBriefly("a");
-        assertThat(lock("a").key().lease()).isNotEqualTo(lock("b").key().lease());
+    /** Leaves the spare lease 3. */
+    private void becomeBusy() {
+        holdBriefly("m");
+        holdBriefly("m");
+        assertThat(store.leases).containsExactly(3L);
     }
 
     @Test
-    void aLeaseStaysInItsNamespace() {
-        holdBriefly("a");
-        assertThat(pool.in(Bytes.utf8("other/")).takeLease()).isNull();
-    }
-
-    @Test
-    void aLeaseIsReplacedAfterManyNames() {
-        for (int name = 0; name < 34; name++) {
-            assertThat(holdBriefly("m" + name).lease()).isEqualTo(1 + name / 17);
+    void occasionalHoldsGrantNoSpareLease() {
+        for (int hold = 0; hold < 3; hold++) {
+            holdBriefly("m");
+            assertThat(store.leases).isEmpty();
+            store.pass(3400);
         }
     }
 
     @Test
-    void aLeaseWhoseRenewalIsOverdueIsNotReused() {
+    void aBusyClientWaitsForNoGrantExceptWhenItCloses() {
+        becomeBusy();
+        Runnable arrive = store.delayNext("grant");
+        assertThat(holdBriefly("m").lease()).isEqualTo(3);
+        assertThat(pool.close()).isNotDone();
+        arrive.run();
+    }
+
+    @Test
+    void theAgeOfASpareLeaseCountsTowardsItsLoss() {
+        becomeBusy();
+        store.pass(3000);
         Claim claim = lock("m");
-        store.outage = EtcdError.NO_LEADER;
-        store.pass(5000);
+        store.jump(5999);
+        assertThat(claim.isHeld()).isTrue();
+        store.jump(1);
+        assertThat(claim.isHeld()).isFalse();
+    }
+
+    @Test
+    void anOldSpareLeaseIsNotTakenAlthoughItsTimerIsLate() {
+        becomeBusy();
+        store.jump(3400);
+        assertThat(lock("m").key().lease()).isEqualTo(4);
+    }
+
+    @Test
+    void aRejectedSpareLeaseFailsNoCaller() {
+        becomeBusy();
+        store.refuseNext("grant", EtcdError.PERMISSION_DENIED);
+        assertThat(holdBriefly("m").lease()).isEqualTo(3);
+        assertThat(holdBriefly("m").lease()).isEqualTo(4);
+    }
+
+    @Test
+    void aBurstLeavesFewSpareLeasesAndTheirLossCostsACallerOneRetry() {
+        List<Runnable> grants =
+                Stream.generate(() -> store.delayNext("grant")).limit(200).toList();
+        List<Claim> burst = IntStream.range(0, 200).mapToObj(i -> lock("m" + i)).toList();
+        grants.forEach(Runnable::run);
+        burst.forEach(Claim::release);
+        assertThat(store.leases).hasSize(SpareLeases.SPARES_MAX);
+        store.leases.clear();
+        store.calls = 0;
+        assertThat(call("m").leave()).isNotNull();
+        assertThat(store.calls).isEqualTo(5); // a failed write, its revocation, a spare lease, a grant and a write
+    }
+
+    @Test
+    void aRejectionAfterABurstReachesTheCallerAtOnce() {
+        IntStream.range(0, 250).mapToObj(i -> lock("m" + i)).toList().forEach(Claim::release);
+        store.outage = EtcdError.PERMISSION_DENIED;
+        store.calls = 0;
+        assertThat(call("m").ended()).isCompletedExceptionally();
+        assertThat(store.calls).isLessThanOrEqualTo(3);
         store.outage = null;
-        claim.release();
-        assertThat(lock("m").key().lease()).isEqualTo(2);
+        store.leases.clear(); // the lease whose revocation was rejected expires
+        assertThat(call("m").leave()).isNotNull();
     }
 
     @Test
@@ -114,16 +168,22 @@ class ClaimPoolTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aDeletionWithoutAnAnswerIsFollowedByARevocation(boolean fails) {
-        Claim first = lock("m");
-        Runnable arrive = fails ? store.timeOutNext("txn") : store.delayNext("txn");
-        first.release();
+    void aReleaseRevokesTheLeaseAlthoughItsReadHasNoAnswer(boolean fails) {
+        Claim claim = lock("m");
+        Runnable arrive = fails ? store.timeOutNext("range") : store.delayNext("range");
+        claim.release();
         store.pass(200);
-        assertThat(first.revoked()).isCompleted();
-        Claim second = lock("m");
+        assertThat(store.leases).isEmpty();
         arrive.run();
-        assertThat(store.keys.values()).containsExactly(second.key());
-        assertThat(store.leases).containsExactly(2L);
+        assertThat(claim.wasLost()).isFalse();
+    }
+
+    @Test
+    void aMemberThatHasNotAppliedTheKeyShowsNoLoss() {
+        Claim claim = lock("m");
+        store.keys.clear();
+        store.revision--;
+        assertThat(claim.release()).isTrue();
     }
 
     @Test
@@ -134,48 +194,13 @@ class ClaimPoolTest {
     }
 
     @Test
-    void aRefusalBecauseOfEarlierKeysLeadsToANewLease() {
-        holdBriefly("a");
-        store.refuseNext("txn", EtcdError.TOO_MANY_OPS);
-        assertThat(call("b", false).key().lease()).isEqualTo(2);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, 16})
-    void aReleaseNoticesADeletionThatNoWatcherHasReported(int earlierNames) {
-        for (int name = 0; name < earlierNames; name++) {
-            holdBriefly("m" + name);
-        }
+    void aReleaseNoticesADeletionThatNoWatcherHasReported() {
         Claim claim = lock("m");
         store.delete(claim.key().key());
         claim.release();
         assertThat(claim.wasLost()).isTrue();
         assertThat(claim.lost()).isCompleted();
         assertThat(store.leases).isEmpty();
-    }
-
-    @Test
-    void theDeletionOfAnEarlierHoldDoesNotEndALaterOne() {
-        holdBriefly("m");
-        Claim claim = lock("m");
-        store.pass(60_000);
-        assertThat(claim.isHeld()).isTrue();
-    }
-
-    @Test
-    void aCallerGetsANewLeaseIfTheIdleOneHasGone() {
-        store.revoke(holdBriefly("m").lease());
-        assertThat(call("m", false).key().lease()).isEqualTo(2);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"a", "b"})
-    void aRestoredKeyIsNeitherTakenOverNorKeptAlive(String name) {
-        KeyValue restored = holdBriefly("a");
-        store.keys.put(restored.key(), restored);
-        Claim claim = call(name, true);
-        assertThat(store.keys.values()).containsExactly(claim.key());
-        assertThat(claim.key().createRevision()).isGreaterThan(restored.createRevision());
     }
 
     @Test
@@ -188,10 +213,9 @@ class ClaimPoolTest {
         assertThat(waiter.leave()).isNotNull();
     }
 
-    private Claim call(String name, boolean waits) {
+    private LockQueues.Waiter call(String name) {
         LockQueues.Target lock = new LockQueues.Target(Bytes.EMPTY, Bytes.utf8(name), Bytes.EMPTY);
-        return Objects.requireNonNull(claims.await(new LockQueues(), lock, store.services, () -> waits)
-                .leave());
+        return claims.await(queues, lock, store.services, () -> false);
     }
 
     @Test
@@ -211,7 +235,7 @@ class ClaimPoolTest {
         store.calls = 0;
         first.release();
         assertThat(second.isHeld()).isTrue();
-        assertThat(store.calls).isEqualTo(1);
+        assertThat(store.calls).isEqualTo(2); // the read and the revocation of the holder
     }
 
     @Test

@@ -53,6 +53,23 @@ class KeyQueueTest {
             },
             fake(Leases.class, argument -> grant((LeaseGrantRequest) argument)));
 
+    @Test
+    void predecessorsThatLeaveAtOnceDoNotDeepenTheStack() {
+        LeasedStore store = new LeasedStore();
+        List<Integer> depths = new ArrayList<>();
+        for (int created = 20; created > 0; created--) {
+            Bytes key = KeyQueue.key(NAME, created);
+            store.keys.put(key, keyValue(key, created));
+            store.afterNext("range", () -> {
+                depths.add(Thread.currentThread().getStackTrace().length);
+                store.delete(key);
+            });
+        }
+        KeyQueue leaving = new KeyQueue(store.services.kv(), store.services.watches(), store.services.leases());
+        assertThat(leaving.awaitTurn(NAME, 20, cancelled)).isCompleted();
+        assertThat(depths.get(19)).isEqualTo(depths.get(5));
+    }
+
     /** Returns a service whose methods all call one function. The queue uses only one method of each service. */
     private static <T> T fake(Class<T> type, Function<Object, Object> method) {
         return type.cast(Proxy.newProxyInstance(

@@ -91,6 +91,15 @@ public final class LeasedStore implements Scheduler {
         script(method, call -> CompletableFuture.failedFuture(error.exception()));
     }
 
+    /** Runs an action between the next call of a method and its answer. The call throws what the action throws. */
+    void afterNext(String method, Runnable action) {
+        script(method, call -> {
+            CompletableFuture<Object> answer = call.get();
+            action.run();
+            return answer;
+        });
+    }
+
     /** Applies the next call of a method, but answers with a timeout. */
     void loseNextAnswer(String method) {
         script(

@@ -2,6 +2,7 @@
 package dev.quorate.recipe;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
@@ -9,6 +10,8 @@ import dev.quorate.recipe.LockQueues.Waiter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -125,7 +128,7 @@ class LockQueuesTest {
     @Test
     void oneOfTheCallersThatWillNotWaitGetsAFreeLockAlsoAfterAnUnknownOutcome() {
         store.loseNextAnswer("txn");
-        store.delayNext("range");
+        Runnable arrive = store.delayNext("range");
         Waiter first = call(here, false);
         Waiter second = call(here, false);
         Waiter remote = call(elsewhere, false);
@@ -133,6 +136,7 @@ class LockQueuesTest {
         assertThat(second.answered()).isCompleted();
         assertThat(remote.answered()).isCompleted();
         assertThat(store.revision).isEqualTo(2);
+        arrive.run();
         held(first).release();
         assertThat(second.leave()).isNull();
         assertThat(remote.leave()).isNull();
@@ -161,6 +165,61 @@ class LockQueuesTest {
         assertThat(impatient.leave()).isNull();
         other.release();
         held(patient);
+    }
+
+    @Test
+    void retriesBackOffWhileEachLeaseIsGoneAtOnce() {
+        for (int i = 0; i < 20; i++) {
+            store.refuseNext("txn", EtcdError.LEASE_NOT_FOUND);
+        }
+        Waiter waiter = call(here, true);
+        assertThat(store.calls).isEqualTo(2 * 3);
+        store.pass(10_000);
+        assertThat(waiter.ended()).isNotDone();
+        store.pass(20_000);
+        held(waiter);
+    }
+
+    @Test
+    void handoversInCallbacksDoNotDeepenTheStack() {
+        Runnable arrive = store.delayNext("grant");
+        List<Integer> depths = new ArrayList<>();
+        for (Waiter waiter : lock(here, 20)) {
+            var unused = waiter.ended().thenRun(() -> {
+                depths.add(Thread.currentThread().getStackTrace().length);
+                held(waiter).release();
+            });
+        }
+        arrive.run();
+        assertThat(depths.get(19)).isEqualTo(depths.get(5));
+    }
+
+    @Test
+    void anErrorInACallbackFailsTheWaitersAndIsLogged() {
+        Error error = new StackOverflowError();
+        List<Throwable> logged = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger("dev.quorate.Quorate");
+        logger.setFilter(record -> !logged.add(record.getThrown()));
+        try {
+            store.afterNext("txn", () -> {
+                throw error;
+            });
+            assertThatThrownBy(() -> call(here, true).ended().getNow(null)).hasCause(error);
+        } finally {
+            logger.setFilter(null);
+        }
+        assertThat(logged).contains(error);
+        held(call(here, true));
+    }
+
+    @Test
+    void renewalsContinueAfterOneHasThrown() {
+        Claim claim = held(call(here, true));
+        store.afterNext("keepAlive", () -> {
+            throw new IllegalStateException();
+        });
+        store.pass(60_000);
+        assertThat(claim.isHeld()).isTrue();
     }
 
     @Test

@@ -48,7 +48,7 @@ class LockCostTest implements Scheduler {
     }
 
     @Test
-    void aHundredHoldsCostOneGrantAndTwoEntriesEachAndHandOversShareOneStream() throws Exception {
+    void aHundredHoldsCostThreeEntriesEachAndHandOversShareOneStream() throws Exception {
         try (EmbeddedMember member = EmbeddedMember.inMemory().start()) {
             Services services = countingStreams(member.client().services());
             Claims claims = new Claims(this, 3600, true, new WorkLog(this, null), ClaimPool.of(services, this));
@@ -59,7 +59,7 @@ class LockCostTest implements Scheduler {
             for (int hold = 0; hold < 100; hold++) {
                 release(claims.await(queues, lock, services, () -> true));
             }
-            assertThat(lastIndex(services) - before).isEqualTo(1 + 2 * 100);
+            assertThat(lastIndex(services) - before).isBetween(3L * 100, 3L * 100 + 10); // with unused spare leases
             assertThat(streams).hasValue(0);
 
             Claim holder = claims.enqueue(services, lock.name(), Bytes.EMPTY);

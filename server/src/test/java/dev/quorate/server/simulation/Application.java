@@ -3,13 +3,17 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.client.RemoteServices;
 import dev.quorate.client.RemoteSettings;
 import dev.quorate.guest.ReplaceableServices;
 import dev.quorate.recipe.ClaimPool;
 import dev.quorate.recipe.Claims;
 import dev.quorate.recipe.WorkLog;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,6 +33,7 @@ final class Application {
     final Claims claims;
     final List<SimulatedChannel> channels = new ArrayList<>();
     final List<Use> uses = new ArrayList<>();
+    final List<Long> spareLeases = new ArrayList<>();
     private Runnable follower = () -> {};
     private @Nullable ServerProcess attached;
 
@@ -49,7 +54,7 @@ final class Application {
                         .withScheduler(process)
                         .withTimeLimit(Duration.ofSeconds(1L + world.dice(5)))
                         .withRoundRobin(world.dice(4) == 0));
-        pool = ClaimPool.of(services, process);
+        pool = newPool(services, process);
         claims = newClaims();
     }
 
@@ -60,7 +65,7 @@ final class Application {
         world = member.world();
         process = new ClientProcess(member);
         services = member.services();
-        pool = ClaimPool.of(services, process);
+        pool = newPool(services, process);
         claims = newClaims();
     }
 
@@ -72,7 +77,7 @@ final class Application {
         process = new ClientProcess(world);
         ReplaceableServices replaceable = new ReplaceableServices();
         services = replaceable.services();
-        pool = ClaimPool.of(services, process);
+        pool = newPool(services, process);
         claims = newClaims();
         detach(replaceable);
         follower = () -> follow(member.life(), replaceable);
@@ -99,6 +104,25 @@ final class Application {
     boolean prepare() {
         follower.run();
         return process.isRunning();
+    }
+
+    /** Returns a pool whose grants are noted in {@link #spareLeases}. */
+    private ClaimPool newPool(Services plain, ClientProcess scheduler) {
+        Leases noting = proxy(
+                Leases.class,
+                (self, method, arguments) -> method.getName().equals("grant")
+                        ? plain.leases().grant((LeaseGrantRequest) arguments[0]).thenApply(granted -> {
+                            spareLeases.add(granted.id());
+                            return granted;
+                        })
+                        : method.invoke(plain.leases(), arguments));
+        InvocationHandler withLeases = (self, method, arguments) ->
+                method.getName().equals("leases") ? noting : method.invoke(plain, arguments);
+        return ClaimPool.of(proxy(Services.class, withLeases), scheduler);
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     private Claims newClaims() {

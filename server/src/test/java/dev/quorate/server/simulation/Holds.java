@@ -37,7 +37,7 @@ final class Holds {
     private final Map<String, Long> tokens = new HashMap<>(); // of the last hold of each name
     private final Map<Bytes, Long> writers = new HashMap<>(); // token of the last write of each guarded key
     private final Map<Bytes, Long> releases = new HashMap<>(); // last revision when each claim had ended, by its value
-    private final Set<Long> evicted = new HashSet<>(); // leases, since a later key of one may be hit
+    private final Set<Long> evicted = new HashSet<>(); // leases
     private final Set<Long> leases = new HashSet<>();
     private int claims;
     private long checkedRevision = 1;
@@ -75,8 +75,9 @@ final class Holds {
             Long last = tokens.put(name, key.createRevision());
             app.require(last == null || last < key.createRevision(), "fencing tokens only grow", key, last);
         }
-        if (!leases.add(key.lease())) {
-            tally.count(Tally.Kind.LEASE_REUSED);
+        app.require(leases.add(key.lease()), "each hold has a lease of its own", key);
+        if (app.spareLeases.contains(key.lease())) {
+            tally.count(Tally.Kind.HOLD_WITH_SPARE_LEASE);
         }
         valid.add(new Hold(app, name, claim));
         tally.count(app.isRemote() ? Tally.Kind.REMOTE_HOLD : Tally.Kind.EMBEDDED_HOLD);
@@ -108,6 +109,16 @@ final class Holds {
             var unused = world.dice(2) == 0
                     ? member.services().leases().revoke(key.lease())
                     : member.services().kv().deleteRange(DeleteRangeRequest.of(KeyRange.single(key.key())));
+        }
+    }
+
+    /** Revokes the latest spare lease of an application, as an operator may. A claim may have taken it. */
+    void revokeSpareLease(Application app) {
+        if (!app.spareLeases.isEmpty()) {
+            long id = app.spareLeases.get(app.spareLeases.size() - 1);
+            evicted.add(id);
+            tally.count(Tally.Kind.SPARE_LEASE_REVOKED);
+            var unused = app.services.leases().revoke(id);
         }
     }
 

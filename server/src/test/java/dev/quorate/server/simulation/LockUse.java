@@ -66,6 +66,9 @@ final class LockUse implements Use {
             return;
         }
         closed = true;
+        if (app.world.dice(20) == 0) {
+            holds.revokeSpareLease(app);
+        }
         boolean held = claim.isHeld();
         boolean timely = claim.release();
         if (acquired) {

@@ -15,11 +15,14 @@ import dev.quorate.Quorate;
 import dev.quorate.QuorateException;
 import dev.quorate.Registration;
 import dev.quorate.Subscription;
+import dev.quorate.Txn;
 import dev.quorate.api.bytes.Bytes;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -187,6 +190,21 @@ abstract class HoldCases extends QuorateCases {
         hold.close();
         assertThat(Thread.interrupted()).isTrue();
         assertThat(queue()).isEmpty();
+    }
+
+    @Test
+    void aReleaseDeletesAttachedKeysAndItsKeyNeverReturns() throws Exception {
+        Set<Bytes> keys = new HashSet<>();
+        for (int i = 0; i < 5; i++) {
+            try (Hold hold = client.lock(name)) {
+                keys.add(keyOf(hold));
+                client.txn()
+                        .then(Txn.put(name, "attached").withLease(leaseOf(keyOf(hold))))
+                        .commit();
+            }
+            assertThat(store.get(name)).isEmpty();
+        }
+        assertThat(keys).hasSize(5);
     }
 
     @Test
