@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 
 /** Draws the resources of a run below its faults and tasks, on one time axis. */
 final class Plots {
-    private static final List<String> COLORS = List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00");
+    private static final List<String> COLORS =
+            List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9");
     private static final int LEFT = 140;
     private static final int WIDTH = 900;
     private static final int HEIGHT = 110;

@@ -19,7 +19,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Samples what the members use, and judges whether it levels off. Confined to one thread at a time. */
+/**
+ * Samples what the members and the Java clients use, and judges whether it levels off. Confined to one thread at a
+ * time.
+ */
 final class Resources {
     private static final double MEBIBYTE = 1 << 20;
     private static final double GROWTH_MAX = 0.1;
@@ -63,6 +66,9 @@ final class Resources {
                 }
             });
         }
+        if (cluster.scenario.ageing) {
+            sampleJavaClients();
+        }
         for (Bucket bucket : cluster.bucket().stream().toList()) {
             bucket.objects().ifPresent(count -> add(Resource.OBJECTS, "bucket", (double) count));
         }
@@ -85,18 +91,31 @@ final class Resources {
                     Resource.NATIVE,
                     member.name,
                     Long.parseLong(fields.group(1)) / 1024.0 - cluster.scenario.heapMebibytes);
-            // The histogram collects the garbage first, and shows what a leak consists of.
-            String jcmd =
-                    Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-            Program histogram = Program.run(List.of(jcmd, String.valueOf(pid), "GC.class_histogram"));
-            Matcher total = Pattern.compile("Total\\s+\\d+\\s+(\\d+)").matcher(histogram.out());
-            assertThat(total.find()).as("a total in " + histogram).isTrue();
-            add(Resource.HEAP, member.name, Long.parseLong(total.group(1)) / MEBIBYTE);
-            Files.write(
-                    Files.createDirectories(cluster.work.resolve("heaps"))
-                            .resolve(member.name + "-" + (long) history.seconds()),
-                    histogram.out().lines().limit(200).toList());
+            sampleHeap(member.name, pid);
         }
+    }
+
+    /** The clients run in this process, so their heap and file descriptors include those of the harness. */
+    private void sampleJavaClients() throws IOException, InterruptedException {
+        String name = "clients";
+        long threads = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().matches("(quorate|grpc).*"))
+                .count();
+        add(Resource.THREADS, name, (double) threads);
+        add(Resource.DESCRIPTORS, name, Objects.requireNonNull(new File("/proc/self/fd").list()).length);
+        sampleHeap(name, ProcessHandle.current().pid());
+    }
+
+    /** The histogram collects the garbage first, and shows what a leak consists of. */
+    private void sampleHeap(String name, long pid) throws IOException, InterruptedException {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        Program histogram = Program.run(List.of(jcmd, String.valueOf(pid), "GC.class_histogram"));
+        Matcher total = Pattern.compile("Total\\s+\\d+\\s+(\\d+)").matcher(histogram.out());
+        assertThat(total.find()).as("a total in " + histogram).isTrue();
+        add(Resource.HEAP, name, Long.parseLong(total.group(1)) / MEBIBYTE);
+        Files.write(
+                Files.createDirectories(cluster.work.resolve("heaps")).resolve(name + "-" + (long) history.seconds()),
+                histogram.out().lines().limit(200).toList());
     }
 
     private void add(Resource resource, String name, double value) {
