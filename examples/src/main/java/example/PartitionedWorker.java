@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 
 /**
  * Instances of an application share the partitions of a stream, and add up the items of each partition exactly once.
- * When an instance stops, the rest continue its partitions. The instances share a JVM here; in production, each has
- * its own machine.
+ * When an instance stops, the rest continue its partitions. The instances share a JVM here; in production, each has its
+ * own machine.
  */
 public final class PartitionedWorker implements AutoCloseable {
     private static final int PARTITIONS = 6;
@@ -48,9 +48,12 @@ public final class PartitionedWorker implements AutoCloseable {
         store.follow("workers/", this::rebalance);
     }
 
-    /** All instances compute the same assignment. While their views differ, the elections keep one owner per partition. */
+    /**
+     * All instances compute the same assignment. While their views differ, the elections keep one owner per partition.
+     */
     private void rebalance(View.Update update) {
-        List<String> workers = update.snapshot().entries().stream().map(Entry::text).toList();
+        List<String> workers =
+                update.snapshot().entries().stream().map(Entry::text).toList();
         for (int partition = 0; partition < PARTITIONS; partition++) {
             String key = "progress/" + partition;
             if (!workers.isEmpty() && workers.get(partition % workers.size()).equals(name)) {
@@ -74,12 +77,16 @@ public final class PartitionedWorker implements AutoCloseable {
 
     /**
      * A write whose outcome is unknown may have taken effect, or may still do so. It is safe to retry because of its
-     * condition on the revision: of all attempts, at most one succeeds.
+     * condition on the revision: of all attempts, at most one succeeds. That is enough here, because the worker reads
+     * its progress again. A caller that must know whether its own write won needs {@code commitOnce}.
      */
     private void save(String key, Hold hold, long revision, Progress next) throws InterruptedException {
         while (hold.isHeld()) {
             try {
-                store.txn().when(hold.guard(), revisionIs(key, revision)).then(put(key, next.encode())).commit();
+                store.txn()
+                        .when(hold.guard(), revisionIs(key, revision))
+                        .then(put(key, next.encode()))
+                        .commit();
                 return;
             } catch (UnknownOutcomeException e) {
                 Thread.sleep(20);
@@ -113,7 +120,10 @@ public final class PartitionedWorker implements AutoCloseable {
 
     private static void awaitOwners(Quorate observer, String expected) throws InterruptedException {
         while (true) {
-            String owners = observer.list("progress/").map(Progress::decode).map(Progress::worker).reduce("", String::concat);
+            String owners = observer.list("progress/")
+                    .map(Progress::decode)
+                    .map(Progress::worker)
+                    .reduce("", String::concat);
             if (owners.equals(expected)) {
                 System.out.println("the owners of the partitions: " + owners);
                 return;

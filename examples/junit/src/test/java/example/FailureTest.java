@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package example;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,7 +16,7 @@ import dev.quorate.junit.TestMember;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-@QuorateTest(settings = "election-timeout=10000")               // for a build machine that stalls
+@QuorateTest(settings = "election-timeout=10000") // for a build machine that stalls
 class FailureTest {
     @Test
     void survivesAPartition(@Members(3) TestCluster cluster) {
@@ -25,7 +26,7 @@ class FailureTest {
         cluster.isolate(leader);
 
         assertNotSame(leader, cluster.awaitLeader());
-        assertTrue(store.get("greeting").isEmpty());            // the majority answers
+        assertTrue(store.get("greeting").isEmpty()); // the majority answers
     }
 
     @Test
@@ -35,6 +36,26 @@ class FailureTest {
 
         cluster.expire(hold);
 
-        assertFalse(store.txn().when(hold.guard()).then(Txn.put("invoices-last", "42")).commit().succeeded());
+        assertFalse(store.txn()
+                .when(hold.guard())
+                .then(Txn.put("invoices-last", "42"))
+                .commit()
+                .succeeded());
+    }
+
+    @Test
+    void sellsOnceIfTheResponseIsLost(TestCluster cluster) {
+        Quorate store = cluster.client(options -> options.timeLimit(Duration.ofMinutes(2)));
+        store.put("stock/tea", "3");
+
+        cluster.loseNextResponse("stock/");
+        store.update(
+                "stock/tea",
+                "receipts/order-17",
+                Duration.ofHours(1),
+                now -> String.valueOf(Integer.parseInt(now.orElseThrow().text()) - 1));
+
+        assertEquals(1, cluster.lostResponses());
+        assertEquals("2", store.get("stock/tea").orElseThrow().text());
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Calls and pauses that are canceled together. Repeats calls whose failure may pass. Thread-safe. */
@@ -34,27 +35,38 @@ final class Attempts {
 
     /** Makes a call until it succeeds or fails permanently. It must be safe to apply the call twice. */
     <T> CompletableFuture<T> repeat(Supplier<CompletableFuture<T>> call) {
+        return repeat(call, failure -> !isFinalStop(failure) && Transients.ofRecipe(failure));
+    }
+
+    /** Like {@link #repeat(Supplier)}, with the caller's choice of failures to retry. */
+    <T> CompletableFuture<T> repeat(Supplier<CompletableFuture<T>> call, Predicate<Throwable> retried) {
         CompletableFuture<T> result = track(new CompletableFuture<>());
-        attempt(call, result, 0);
+        attempt(call, retried, result, 0);
         return result;
     }
 
-    private <T> void attempt(Supplier<CompletableFuture<T>> call, CompletableFuture<T> result, int failures) {
+    private <T> void attempt(
+            Supplier<CompletableFuture<T>> call,
+            Predicate<Throwable> retried,
+            CompletableFuture<T> result,
+            int failures) {
         if (result.isDone()) {
             return;
         }
         var unused = CompletableFuture.completedFuture(call)
                 .thenCompose(start -> track(start.get()))
-                .whenComplete((answer, failure) -> {
+                .handle((answer, failure) -> {
                     if (failure == null) {
                         result.complete(answer);
-                    } else if (!isFinalStop(failure) && Transients.ofRecipe(failure)) {
+                    } else if (retried.test(failure)) {
                         log.failed(failure);
-                        var unusedToo = pause(failures).thenRun(() -> attempt(call, result, failures + 1));
+                        var unusedToo = pause(failures).thenRun(() -> attempt(call, retried, result, failures + 1));
                     } else {
                         result.completeExceptionally(EtcdException.causeOf(failure));
                     }
-                });
+                    return true;
+                })
+                .exceptionally(thrown -> result.completeExceptionally(EtcdException.causeOf(thrown)));
     }
 
     /** Completes after a pause that grows with the number of earlier failures. */
@@ -62,14 +74,19 @@ final class Attempts {
         return after(Transients.recipePauseNanos(failures));
     }
 
-    /** Makes one attempt of a call, and cancels it after some time. */
-    <T> CompletableFuture<T> once(Supplier<CompletableFuture<T>> call, long nanos) {
-        CompletableFuture<T> attempt;
+    /** Makes a call, and turns what it throws into a failure of its result. */
+    static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> call) {
         try {
-            attempt = track(call.get());
-        } catch (RuntimeException e) {
+            return call.get();
+        } catch (RuntimeException | Error e) {
+            WorkLog.logIfError(e);
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Makes one attempt of a call, and cancels it after some time. */
+    <T> CompletableFuture<T> once(Supplier<CompletableFuture<T>> call, long nanos) {
+        CompletableFuture<T> attempt = track(start(call));
         Future<?> timer = scheduler.schedule(() -> attempt.cancel(false), nanos);
         return attempt.whenComplete((answer, failure) -> timer.cancel(false));
     }
