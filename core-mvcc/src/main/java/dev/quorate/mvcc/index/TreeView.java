@@ -182,7 +182,9 @@ final class TreeView implements VersionIndex.View {
             int first = first(inner, from);
             int last = last(inner, to);
             for (int i = first; i <= last; i++) {
-                if (!scanSubtree(inner.child(i), i == first ? from : null, i == last ? to : null)) {
+                // A busy lock leaves many deleted keys under its prefix, which each acquisition would visit.
+                boolean empty = !deleted && inner.live(i) == 0 && inner.newest(i) <= atMain;
+                if (!empty && !scanSubtree(inner.child(i), i == first ? from : null, i == last ? to : null)) {
                     return false;
                 }
             }
