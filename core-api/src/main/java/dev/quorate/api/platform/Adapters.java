@@ -2,6 +2,8 @@
 package dev.quorate.api.platform;
 
 import java.lang.reflect.InvocationTargetException;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -27,6 +30,7 @@ public final class Adapters {
 
     private static final String PLAIN = "dev.quorate.";
     private static final String SHADED = "dev.quorate.shaded.";
+    private static final int ERRORS_MAX = 100; // a loader may repeat an error without end
 
     /**
      * The project's own adapters, by the name of their port without its package. They are also found by name, because a
@@ -85,11 +89,28 @@ public final class Adapters {
 
     /** Returns the adapters of a port, in the order of preference. Each is created when the stream reaches it. */
     public <T> Stream<T> all(Class<T> port) {
+        return Stream.concat(passed(port).stream(), installed(port).stream().map(Supplier::get));
+    }
+
+    /** Like {@link #all}, but reports and skips each adapter that cannot be loaded or created. */
+    public <T> List<T> usable(Class<T> port, Consumer<Error> failures) {
+        List<T> usable = new ArrayList<>(passed(port).stream().toList());
+        for (Supplier<T> adapter : installed(port)) {
+            try {
+                usable.add(adapter.get());
+            } catch (ServiceConfigurationError | LinkageError e) {
+                failures.accept(e);
+            }
+        }
+        return usable;
+    }
+
+    private static <T> Collection<Supplier<T>> installed(Class<T> port) {
         Adapters.class.getModule().addUses(port);
         Map<String, Supplier<T>> installed = new LinkedHashMap<>();
         loaders(port).forEach(loader -> collect(ServiceLoader.load(port, loader), installed));
         loaders(port).forEach(loader -> collectOwn(port, loader, installed));
-        return Stream.concat(passed(port).stream(), installed.values().stream().map(Supplier::get));
+        return installed.values();
     }
 
     /**
@@ -98,7 +119,8 @@ public final class Adapters {
      */
     private static <T> void collect(ServiceLoader<T> loader, Map<String, Supplier<T>> installed) {
         Iterator<ServiceLoader.Provider<T>> providers = loader.stream().iterator();
-        while (true) {
+        int errors = 0;
+        while (errors < ERRORS_MAX) {
             try {
                 if (!providers.hasNext()) {
                     return;
@@ -110,7 +132,8 @@ public final class Adapters {
                 } else {
                     installed.putIfAbsent(name, provider);
                 }
-            } catch (ServiceConfigurationError e) {
+            } catch (ServiceConfigurationError | LinkageError e) {
+                errors++;
                 String message = e.toString();
                 Optional<String> transport = Stream.of(message.split(" "))
                         .filter(word -> word.startsWith(PLAIN + "transport."))
@@ -118,9 +141,6 @@ public final class Adapters {
                 installed.putIfAbsent(transport.orElse(message), () -> {
                     throw e;
                 });
-                if (transport.isEmpty()) {
-                    return; // the loader may repeat other errors without end
-                }
             }
         }
     }

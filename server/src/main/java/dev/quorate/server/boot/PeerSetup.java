@@ -14,7 +14,6 @@ import dev.quorate.server.app.Member;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.SocketConfig;
 import dev.quorate.server.runtime.StartWaits;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -92,13 +91,15 @@ final class PeerSetup {
      * @throws BootException if there are peer transports, but none with this name
      */
     private static Optional<PeerTransportProvider> named(String name, Adapters adapters) {
-        List<PeerTransportProvider> known =
-                adapters.all(PeerTransportProvider.class).toList();
-        Optional<PeerTransportProvider> found =
-                known.stream().filter(provider -> provider.name().equals(name)).findFirst();
-        if (found.isEmpty() && !known.isEmpty()) {
+        Optional<PeerTransportProvider> found = adapters.all(PeerTransportProvider.class)
+                .filter(provider -> provider.name().equals(name))
+                .findFirst();
+        if (found.isEmpty() && adapters.first(PeerTransportProvider.class).isPresent()) {
             throw new BootException("peer transport " + name + " is not known; there are: "
-                    + known.stream().map(PeerTransportProvider::name).sorted().collect(Collectors.joining(", "))
+                    + adapters.all(PeerTransportProvider.class)
+                            .map(PeerTransportProvider::name)
+                            .sorted()
+                            .collect(Collectors.joining(", "))
                     + remedy(name));
         }
         return found;
