@@ -21,6 +21,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
@@ -37,13 +39,19 @@ final class ConfigPrefix {
     private boolean denied;
     private @Nullable View view;
     private volatile @Nullable String end; // why the view has ended
-    private View.@Nullable Snapshot snapshot; // of the last update; guarded by this, like the next field
+    private View.@Nullable Snapshot snapshot; // of the last update; guarded by this, like the next two fields
     private final Map<String, Long> deletions = new HashMap<>(); // revisions by key
+    /** The unapplied transactions of several keys, by revision. A snapshot lacks their overwritten values. */
+    private final Map<Long, Map<String, Change>> transactions = new TreeMap<>();
+
     private Map<String, Parsed> keys = Map.of();
     private Map<String, Parsed> applied = Map.of();
-    private Map<String, Long> pending =
-            new HashMap<>(); // the keys that differ between those two, with their last revision
-    private final Set<Entry> skipped = new HashSet<>(); // with their revisions, so a new write takes effect
+    private final List<Write> pending = new ArrayList<>(); // for each key in the order of the revisions
+    private final Map<String, Long> skipped = new HashMap<>(); // with their revisions, so a new write takes effect
+
+    /** A put, or a deletion if it has no value. It is pending until it, or a later write of its key, is applied. */
+    private record Write(
+            String key, long revision, @Nullable Parsed value) {}
 
     /** The bytes of a key, and its properties or else why it has none. */
     private record Parsed(
@@ -119,6 +127,7 @@ final class ConfigPrefix {
 
     private synchronized void forget() {
         snapshot = null;
+        transactions.clear();
     }
 
     private synchronized void startWith(View.Snapshot first) {
@@ -130,19 +139,35 @@ final class ConfigPrefix {
         update.changes().stream()
                 .filter(Change::deleted)
                 .forEach(change -> deletions.put(change.key(), change.revision()));
+        Map<Long, Map<String, Change>> arrived = new TreeMap<>();
+        for (Change change : update.changes()) {
+            arrived.computeIfAbsent(change.revision(), revision -> new HashMap<>())
+                    .put(change.key(), change);
+        }
+        arrived.forEach((revision, changes) -> {
+            if (changes.size() > 1) { // a repeated transaction replaces the former, so that they do not pile up
+                transactions.values().removeIf(former -> changes.keySet().containsAll(former.keySet()));
+                transactions.put(revision, changes);
+            }
+        });
     }
 
     /** Returns the keys that apply to the environment, without the skipped values. */
     synchronized List<Entry> entries(Environment environment) {
         return (view == null || snapshot == null ? Stream.<Entry>empty() : snapshot.entries().stream())
-                .filter(entry -> prefix.endsWith("/") ? !entry.key().endsWith("/") : prefix.equals(entry.key()))
-                .filter(entry -> rank(entry.key(), environment) >= 0 && !skipped.contains(entry))
+                .filter(entry -> applies(entry.key(), entry.revision(), environment))
                 .toList();
+    }
+
+    private boolean applies(String key, long revision, Environment environment) {
+        return (prefix.endsWith("/") ? !key.endsWith("/") : prefix.equals(key))
+                && rank(key, environment) >= 0
+                && skipped.getOrDefault(key, -1L) != revision;
     }
 
     /** Skips the current value of a key. */
     void skip(Entry entry) {
-        skipped.add(entry);
+        skipped.put(entry.key(), entry.revision());
     }
 
     /** Takes over the state of the view. */
@@ -150,33 +175,52 @@ final class ConfigPrefix {
         if (view == null) {
             return;
         }
-        deletions.keySet().retainAll(applied.keySet());
         Map<String, Parsed> next = new HashMap<>();
-        Map<String, Long> revisions = new HashMap<>();
-        applied.keySet().forEach(key -> revisions.put(key, deletions.getOrDefault(key, 0L)));
+        Map<String, Long> revisions = new HashMap<>(deletions);
+        applied.keySet().forEach(key -> revisions.putIfAbsent(key, 0L));
         for (Entry entry : entries(environment)) {
-            Parsed known = Stream.of(applied.get(entry.key()), keys.get(entry.key()))
-                    .filter(parsed -> parsed != null && parsed.bytes.equals(entry.bytes()))
-                    .findFirst()
-                    .orElseGet(() -> parse(entry, environment));
-            next.put(entry.key(), known);
+            next.put(entry.key(), parsed(entry.key(), entry.bytes(), environment));
             revisions.put(entry.key(), entry.revision());
         }
-        revisions.keySet().removeIf(key -> Objects.equals(next.get(key), applied.get(key)));
         keys = next;
-        pending = revisions;
+        discard(change -> !applies(change.key(), change.revision(), environment)
+                || change.revision() > revisions.getOrDefault(change.key(), 0L)); // from before a restore
+        pending.clear();
+        Set<String> grouped = new HashSet<>();
+        transactions.forEach((revision, changes) -> changes.forEach((key, change) -> {
+            grouped.add(key);
+            pending.add(new Write(key, revision, change.deleted() ? null : parsed(key, change.bytes(), environment)));
+        }));
+        revisions.forEach((key, revision) -> {
+            if (grouped.contains(key) || !Objects.equals(next.get(key), applied.get(key))) {
+                pending.add(new Write(key, revision, next.get(key)));
+            }
+        });
+        deletions.keySet().removeIf(key -> !applied.containsKey(key) && !grouped.contains(key));
+    }
+
+    private synchronized void discard(Predicate<Change> obsolete) {
+        transactions.values().forEach(changes -> changes.values().removeIf(obsolete));
+        transactions.values().removeIf(Map::isEmpty);
     }
 
     /** Returns the revisions of the writes that are not applied. */
     Set<Long> pendingRevisions() {
-        return Set.copyOf(pending.values());
+        return pending.stream().map(Write::revision).collect(Collectors.toSet());
+    }
+
+    /** Returns the last write of each key among some pending revisions. */
+    private Map<String, Write> writes(LongPredicate revisions) {
+        Map<String, Write> last = new TreeMap<>();
+        pending.stream().filter(write -> revisions.test(write.revision)).forEach(write -> last.put(write.key, write));
+        return last;
     }
 
     /** Reports each key of some pending revisions that cannot be parsed, and why. */
     void problems(LongPredicate revisions, BiConsumer<String, String> problems) {
-        new TreeMap<>(pending).forEach((key, revision) -> {
-            Parsed parsed = keys.get(key);
-            if (revisions.test(revision) && parsed != null && parsed.problem != null) {
+        writes(revisions).forEach((key, write) -> {
+            Parsed parsed = write.value;
+            if (parsed != null && parsed.problem != null) {
                 problems.accept(key, parsed.problem);
             }
         });
@@ -185,25 +229,26 @@ final class ConfigPrefix {
     /** Counts the writes of some revisions as applied. */
     void accept(LongPredicate revisions) {
         applied = with(revisions);
-        pending.values().removeIf(revisions::test);
+        Map<String, Long> reached = new HashMap<>();
+        writes(revisions).forEach((key, write) -> reached.put(key, write.revision));
+        pending.removeIf(write -> write.revision <= reached.getOrDefault(write.key, -1L));
+        discard(change -> change.revision() <= reached.getOrDefault(change.key(), -1L));
     }
 
     private Map<String, Parsed> with(LongPredicate revisions) {
         Map<String, Parsed> state = new HashMap<>(applied);
-        pending.forEach((key, revision) -> {
-            if (revisions.test(revision)) {
-                state.compute(key, (same, former) -> keys.get(key));
-            }
-        });
+        writes(revisions).forEach((key, write) -> state.compute(key, (same, former) -> write.value));
         return state;
     }
 
-    private Parsed parse(Entry entry, Environment environment) {
+    private Parsed parsed(String key, Bytes bytes, Environment environment) {
         try {
-            return new Parsed(entry.bytes(), parse(entry.key(), entry.bytes().toArray(), environment), null);
+            return Stream.of(applied.get(key), keys.get(key))
+                    .filter(known -> known != null && known.bytes.equals(bytes))
+                    .findFirst()
+                    .orElseGet(() -> new Parsed(bytes, parse(key, bytes.toArray(), environment), null));
         } catch (IllegalArgumentException e) {
-            String key = entry.key().replaceAll("\\p{Cntrl}", "?");
-            return new Parsed(entry.bytes(), List.of(), "the key " + key + " " + e.getMessage());
+            return new Parsed(bytes, List.of(), "the key " + key.replaceAll("\\p{Cntrl}", "?") + " " + e.getMessage());
         }
     }
 

@@ -14,11 +14,16 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -31,7 +36,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Instances get the same transactions in different batches. Each property then has its stored value, unless the
- * transaction that wrote it last still has an invalid value. The log names those that are held back.
+ * transaction that wrote it last has an invalid value that no applied write has replaced. The log names those that are
+ * held back.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class ConfigDeliveryModelTest {
@@ -68,6 +74,7 @@ class ConfigDeliveryModelTest {
             .limit(3)
             .toList();
     private final Map<String, Write> stored = new TreeMap<>();
+    private final Map<Long, Map<String, String>> history = new HashMap<>();
 
     @AfterEach
     void close() {
@@ -83,6 +90,7 @@ class ConfigDeliveryModelTest {
                 txn = txn.then(write.getValue() == null ? Txn.delete(key) : Txn.put(key, write.getValue()));
             }
             long revision = txn.commit().revision();
+            history.put(revision, writes);
             writes.forEach((name, value) -> stored.put(name, new Write(revision, value)));
         }
     }
@@ -99,8 +107,10 @@ class ConfigDeliveryModelTest {
     }
 
     private boolean isHeld(Write write) {
-        return stored.values().stream()
-                .anyMatch(other -> other.revision == write.revision && INVALID.equals(other.value));
+        return history.get(write.revision).entrySet().stream()
+                .filter(each -> INVALID.equals(each.getValue()))
+                .map(each -> stored.get(each.getKey()))
+                .anyMatch(last -> last.revision == write.revision || isHeld(last));
     }
 
     private void awaitValidProperties(ConfigurableApplicationContext instance) throws InterruptedException {
@@ -162,6 +172,45 @@ class ConfigDeliveryModelTest {
         awaitValidProperties(instance);
         Conditions.await(() -> instance.getBean(Numbers.class).of.containsKey("d"));
         assertThat(instance.getBean(Numbers.class).of).isEqualTo(Map.of("a", 1, "b", 1, "c", 1, "d", 2));
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            a=2 b=2; b=ten,            2, 2
+            a=2 b; b=ten,              2,
+            a=2 b=2; b c=ten,          2, 2
+            a=2 b=2; b=1 c=ten,        2, 2
+            a=2 b=2; a=3; b=ten,       3, 2
+            a=2 b=ten; b=ten,          1, 1
+            a=2 b=ten; b=1; c=ten,     2, 1
+            """)
+    void anOverwrittenKeyStaysInItsTransaction(String transactions, String a, String b) throws InterruptedException {
+        commit(Map.of("n.of.a", "1", "n.of.b", "1"));
+        ConfigurableApplicationContext instance = instances.get(0);
+        awaitValidProperties(instance);
+        instance.getBean(ConfigFollower.class).stop();
+        for (String transaction : transactions.split("; ", -1)) {
+            Map<String, String> writes = new HashMap<>();
+            for (String write : transaction.split(" ", -1)) {
+                writes.put("n.of." + write.charAt(0), write.length() == 1 ? null : write.substring(2));
+            }
+            commit(writes);
+        }
+        BlockingQueue<List<String>> states = new LinkedBlockingQueue<>();
+        instance.addApplicationListener(event -> {
+            if (event instanceof QuorateConfigChangedEvent changed
+                    && changed.names().contains("n.of.e")) {
+                states.add(Stream.of("n.of.a", "n.of.b")
+                        .map(instance.getEnvironment()::getProperty)
+                        .toList());
+            }
+        });
+        commit(Map.of("n.of.e", "1"));
+        instance.getBean(ConfigFollower.class).start();
+        states.take();
+        commit(Map.of("n.of.e", "2")); // applies in a later round than all of the above
+        assertThat(states.take()).containsExactly(a, b);
     }
 
     @Test
