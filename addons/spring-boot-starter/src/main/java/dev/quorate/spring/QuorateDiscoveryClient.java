@@ -21,6 +21,7 @@ import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** Looks services up in a {@link View}, so a lookup needs no call to the store. Thread-safe. */
@@ -30,7 +31,8 @@ final class QuorateDiscoveryClient implements DiscoveryClient, SmartLifecycle, A
     private final Quorate store;
     private final String prefix;
     private final ApplicationEventPublisher events;
-    private final AtomicLong heartbeats = new AtomicLong();
+    private final AtomicLong published = new AtomicLong(); // gateways ignore an event unless its value is new
+    private volatile @Nullable Heartbeats heartbeats; // null unless the context runs
     private @Nullable View view; // guarded by this
     private volatile @Nullable Map<String, List<ServiceInstance>> services; // null while there is no view
 
@@ -78,17 +80,7 @@ final class QuorateDiscoveryClient implements DiscoveryClient, SmartLifecycle, A
         }
     }
 
-    /** Gateways and monitors learn of a change only from this event, and only if its value is new. */
-    private void changed(List<Change> changes) {
-        update(changes);
-        try {
-            events.publishEvent(new HeartbeatEvent(this, heartbeats.incrementAndGet()));
-        } catch (RuntimeException e) { // would end the view
-            LOG.error("A listener of the changed services has failed", e);
-        }
-    }
-
-    private synchronized void update(List<Change> changes) {
+    private synchronized void changed(List<Change> changes) {
         for (Change change : changes) {
             if (!change.deleted() && parse(change.key(), change.text()).isEmpty()) {
                 LOG.warn("Service discovery ignores the key " + change.key() + ". Delete it, or give it the form "
@@ -97,6 +89,9 @@ final class QuorateDiscoveryClient implements DiscoveryClient, SmartLifecycle, A
         }
         if (view != null) {
             index(view);
+        }
+        if (heartbeats != null) {
+            heartbeats.changed();
         }
     }
 
@@ -117,7 +112,7 @@ final class QuorateDiscoveryClient implements DiscoveryClient, SmartLifecycle, A
 
     /** Opens the view before the first request, which may come during an outage. */
     @Override
-    public void start() {
+    public synchronized void start() {
         try {
             index(open());
         } catch (QuorateException e) {
@@ -125,15 +120,32 @@ final class QuorateDiscoveryClient implements DiscoveryClient, SmartLifecycle, A
                     "Service discovery cannot read " + prefix + ": " + e.getMessage(),
                     "Check that the store is available, and that quorate.user may read this prefix.");
         }
+        if (heartbeats == null) {
+            heartbeats =
+                    new Heartbeats(() -> events.publishEvent(new HeartbeatEvent(this, published.incrementAndGet())));
+            heartbeats.start();
+        }
     }
 
     /** Keeps the view, for the requests that are still running. */
     @Override
-    public void stop() {}
+    public synchronized void stop(Runnable stopped) {
+        if (heartbeats == null) {
+            stopped.run();
+        } else {
+            heartbeats.stop(stopped);
+            heartbeats = null;
+        }
+    }
+
+    @Override
+    public void stop() {
+        stop(() -> {});
+    }
 
     @Override
     public boolean isRunning() {
-        return services != null;
+        return heartbeats != null;
     }
 
     @Override
@@ -143,6 +155,7 @@ final class QuorateDiscoveryClient implements DiscoveryClient, SmartLifecycle, A
 
     @Override
     public synchronized void close() {
+        stop();
         if (view != null) {
             view.close();
         }
@@ -150,9 +163,9 @@ final class QuorateDiscoveryClient implements DiscoveryClient, SmartLifecycle, A
 
     /** The load balancer asks only reactive clients if WebFlux is on the class path, even for blocking requests. */
     static final class Reactive implements ReactiveDiscoveryClient {
-        private final DiscoveryClient blocking;
+        private final QuorateDiscoveryClient blocking;
 
-        Reactive(DiscoveryClient blocking) {
+        Reactive(QuorateDiscoveryClient blocking) {
             this.blocking = blocking;
         }
 
@@ -163,14 +176,18 @@ final class QuorateDiscoveryClient implements DiscoveryClient, SmartLifecycle, A
 
         @Override
         public Flux<ServiceInstance> getInstances(String service) {
-            // A lookup blocks if it has to open the view.
-            return Flux.defer(() -> Flux.fromIterable(blocking.getInstances(service)))
-                    .subscribeOn(Schedulers.boundedElastic());
+            return services().flatMapIterable(all -> all.getOrDefault(service, List.of()));
         }
 
         @Override
         public Flux<String> getServices() {
-            return Flux.defer(() -> Flux.fromIterable(blocking.getServices())).subscribeOn(Schedulers.boundedElastic());
+            return services().flatMapIterable(Map::keySet);
+        }
+
+        /** Stays on the caller's thread, which keeps lookups in order, unless it must block to open the view. */
+        private Mono<Map<String, List<ServiceInstance>>> services() {
+            return Mono.defer(() -> Mono.justOrEmpty(Optional.ofNullable(blocking.services)))
+                    .switchIfEmpty(Mono.fromSupplier(blocking::services).subscribeOn(Schedulers.boundedElastic()));
         }
     }
 }

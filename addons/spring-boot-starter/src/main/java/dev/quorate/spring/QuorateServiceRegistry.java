@@ -28,9 +28,11 @@ final class QuorateServiceRegistry
     private final Quorate store;
     private final String prefix;
     private final Executor retries = Retries.after(1000, "quorate-registry");
+    private final Executor listeners = Retries.after(1, "quorate-registered");
     private final Map<String, Offer> offers = new HashMap<>(); // guarded by this, like the fields below and each offer
     private final Map<String, String> withdrawn = new HashMap<>(); // each status other than UP
     private boolean ready;
+    private @Nullable Runnable whenOffered;
 
     private static final class Offer {
         final Registration registration;
@@ -51,48 +53,95 @@ final class QuorateServiceRegistry
     }
 
     /** The application keeps its status when its port becomes known or changes. */
-    private static String identity(Registration registration) {
-        return registration instanceof OwnInstance ? "" : ServiceAddress.key(registration);
+    private static String identity(Registration registration, String name) {
+        return registration instanceof OwnInstance ? "" : name;
+    }
+
+    /** Returns the name under which an instance has registered. Its properties may have changed since. */
+    private synchronized String registeredName(Registration registration, String current) {
+        List<String> names = offers.entrySet().stream()
+                .filter(offer -> offer.getValue().registration.equals(registration))
+                .map(Map.Entry::getKey)
+                .toList();
+        return names.isEmpty() || names.contains(current) ? current : names.get(0);
+    }
+
+    /** Sets a callback that runs once, when the application's own key exists. */
+    synchronized void whenOffered(Runnable callback) {
+        whenOffered = callback;
+    }
+
+    /** Runs the application's listeners, so the caller must not hold the lock. */
+    private void announce() {
+        Runnable callback;
+        synchronized (this) {
+            callback = whenOffered;
+            if (callback == null
+                    || offers.values().stream()
+                            .noneMatch(offer -> offer.registration instanceof OwnInstance && offer.key != null)) {
+                return;
+            }
+            whenOffered = null;
+        }
+        callback.run();
     }
 
     @Override
-    public synchronized void register(Registration registration) {
+    public void register(Registration registration) {
         String value = ServiceAddress.value(registration);
-        offers.computeIfAbsent(ServiceAddress.key(registration), key -> new Offer(registration)).value = value;
-        update(ServiceAddress.key(registration));
+        String name = ServiceAddress.key(registration);
+        synchronized (this) {
+            if (registration instanceof OwnInstance && !offers.containsKey(name)) {
+                remove(registration, name); // under a former name
+            }
+            offers.computeIfAbsent(name, key -> new Offer(registration)).value = value;
+            update(name);
+        }
+        announce();
     }
 
     @Override
-    public synchronized void deregister(Registration registration) {
-        Offer offer = offers.remove(ServiceAddress.key(registration));
+    public void deregister(Registration registration) {
+        remove(registration, ServiceAddress.key(registration));
+    }
+
+    private synchronized void remove(Registration registration, String current) {
+        String name = registeredName(registration, current);
+        Offer offer = offers.remove(name);
         if (offer != null) {
-            write(ServiceAddress.key(registration), offer, "");
+            write(name, offer, "");
         }
     }
 
     @Override
-    public synchronized void setStatus(Registration registration, String status) {
+    public void setStatus(Registration registration, String status) {
         String name = status.strip().toUpperCase(Locale.ROOT);
         if (!List.of(UP, OUT_OF_SERVICE, DOWN).contains(name)) {
             throw new IllegalArgumentException("The status must be UP, OUT_OF_SERVICE or DOWN");
         }
-        withdrawn.compute(identity(registration), (same, former) -> name.equals(UP) ? null : name);
-        update(ServiceAddress.key(registration));
+        String key = registeredName(registration, ServiceAddress.key(registration));
+        synchronized (this) {
+            withdrawn.compute(identity(registration, key), (same, former) -> name.equals(UP) ? null : name);
+            update(key);
+        }
+        announce();
     }
 
     /** Returns UP only for an instance that clients are offered. */
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the signature is Spring Cloud's
     public synchronized <T> T getStatus(Registration registration) {
-        Offer offer = offers.get(ServiceAddress.key(registration));
+        String name = registeredName(registration, ServiceAddress.key(registration));
+        Offer offer = offers.get(name);
         return (T) withdrawn.getOrDefault(
-                identity(registration), offer == null ? DOWN : offer.key == null ? OUT_OF_SERVICE : UP);
+                identity(registration, name), offer == null ? DOWN : offer.key == null ? OUT_OF_SERVICE : UP);
     }
 
     @Override
     public void onApplicationEvent(AvailabilityChangeEvent<?> event) {
         if (event.getState() instanceof ReadinessState state) {
             setReady(state == ReadinessState.ACCEPTING_TRAFFIC);
+            announce();
         }
     }
 
@@ -109,7 +158,7 @@ final class QuorateServiceRegistry
         if (offer == null) {
             return;
         }
-        boolean offered = !withdrawn.containsKey(identity(offer.registration))
+        boolean offered = !withdrawn.containsKey(identity(offer.registration, name))
                 && (ready || !(offer.registration instanceof OwnInstance));
         try {
             write(name, offer, offered ? offer.value : "");
@@ -123,7 +172,13 @@ final class QuorateServiceRegistry
                 LOG.warn(failure + ". Retrying");
             }
             offer.failing = true;
-            retries.execute(() -> update(name));
+            retries.execute(() -> {
+                update(name);
+                if (offer.registration instanceof OwnInstance) {
+                    listeners.execute(
+                            () -> ConfigFollower.guarded("A listener of the registration has failed", this::announce));
+                }
+            });
         }
     }
 

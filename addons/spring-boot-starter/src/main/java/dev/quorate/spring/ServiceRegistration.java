@@ -42,12 +42,12 @@ final class ServiceRegistration implements AutoServiceRegistration, SmartLifecyc
             return;
         }
         context.publishEvent(new InstancePreRegisteredEvent(this, instance));
+        registry.whenOffered(() -> context.publishEvent(new InstanceRegisteredEvent<>(this, properties)));
         registry.register(instance);
         running = true;
         if (!"UP".equals(registry.<String>getStatus(instance))) {
             LOG.info("This application will be offered to clients when its readiness state is ACCEPTING_TRAFFIC");
         }
-        context.publishEvent(new InstanceRegisteredEvent<>(this, properties)); // for Spring Cloud's health indicator
     }
 
     @Override

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.Entry;
 import dev.quorate.Quorate;
+import dev.quorate.QuorateException;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.URI;
@@ -13,9 +16,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +43,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.context.SmartLifecycle;
@@ -232,6 +242,123 @@ class ServiceDiscoveryTest {
                         Conditions.await(() -> values.size() > before);
                     }
                 });
+    }
+
+    @Test
+    void followsTheStoreWhileAListenerBlocksAndStopsAfterIt() throws InterruptedException {
+        Semaphore gate = new Semaphore(0);
+        AtomicInteger events = new AtomicInteger();
+        try (QuorateDiscoveryClient client = new QuorateDiscoveryClient(store, "services/", event -> {
+            events.incrementAndGet();
+            gate.acquireUninterruptibly();
+        })) {
+            AtomicBoolean stopped = new AtomicBoolean();
+            try {
+                registerAndFind(client, "early");
+                assertThat(client.isRunning()).isFalse();
+                assertThat(events).hasValue(0);
+                client.start();
+                Conditions.await(gate::hasQueuedThreads);
+                registerAndFind(client, "meanwhile");
+                client.stop(() -> stopped.set(true));
+                assertThat(stopped).isFalse();
+            } finally {
+                gate.release(100);
+            }
+            Conditions.await(stopped::get);
+            registerAndFind(client, "late");
+            assertThat(events).hasValue(1);
+        }
+    }
+
+    private void registerAndFind(DiscoveryClient client, String service) throws InterruptedException {
+        store.put("services/" + service + "/a", "10.0.0.1:80");
+        Conditions.await(() -> client.getServices().contains(service));
+    }
+
+    @Test
+    @Tag("slow")
+    void repeatsTheHeartbeatWithoutAnotherChange() throws InterruptedException {
+        BlockingQueue<Object> values = new LinkedBlockingQueue<>();
+        try (QuorateDiscoveryClient client = new QuorateDiscoveryClient(
+                store, "services/", event -> values.add(((HeartbeatEvent) event).getValue()))) {
+            client.start();
+            Object first = values.take();
+            assertThat(values.take()).isNotEqualTo(first);
+        }
+    }
+
+    @Test
+    void answersReactiveLookupsOnTheCallersThreadOnceTheViewIsOpen() {
+        store.put("services/stock/a", "10.0.0.1:80");
+        try (QuorateDiscoveryClient client = new QuorateDiscoveryClient(store, "services/", event -> {})) {
+            var threads =
+                    new QuorateDiscoveryClient.Reactive(client).getServices().map(name -> Thread.currentThread());
+            assertThat(threads.blockLast()).isNotNull().isNotSameAs(Thread.currentThread());
+            assertThat(threads.blockLast()).isSameAs(Thread.currentThread());
+        }
+    }
+
+    @Test
+    void announcesItsRegistrationOnceWhenTheKeyExists() {
+        List<List<String>> seen = new ArrayList<>();
+        billing.withBean("springApplicationArguments", Object.class, Object::new)
+                .withInitializer(context -> context.addApplicationListener(event -> {
+                    if (event instanceof InstanceRegisteredEvent) {
+                        assertThat(Thread.holdsLock(context.getBean(QuorateServiceRegistry.class)))
+                                .isFalse();
+                        seen.add(keys());
+                    }
+                }))
+                .run(context -> {
+                    AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+                    AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+                    AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+                });
+        assertThat(seen).containsExactly(List.of("services/billing/127.0.0.1:8080"));
+    }
+
+    @Test
+    @Tag("slow")
+    void announcesARetriedRegistrationOnAnotherThreadThanTheRetries() {
+        List<Thread> writers = new CopyOnWriteArrayList<>();
+        InvocationHandler failingOnce = (self, method, arguments) -> {
+            writers.add(Thread.currentThread());
+            if (writers.size() == 1) {
+                throw new QuorateException("injected failure", new EtcdException(StatusCode.UNAVAILABLE, "outage"));
+            }
+            return method.invoke(store, arguments);
+        };
+        QuorateServiceRegistry registry = new QuorateServiceRegistry(
+                (Quorate) Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {Quorate.class}, failingOnce),
+                "other/");
+        billing.run(context -> {
+            BlockingQueue<Thread> listeners = new LinkedBlockingQueue<>();
+            registry.whenOffered(() -> listeners.add(Thread.currentThread()));
+            registry.setReady(true);
+            registry.register(context.getBean(Registration.class));
+            assertThat(listeners.take()).isNotIn(writers);
+            assertThat(keys()).contains("other/billing/127.0.0.1:8080");
+        });
+    }
+
+    @Test
+    void isWithdrawnUnderTheNameWithWhichItRegistered() {
+        billing.run(context -> {
+            ServiceRegistry<Registration> registry = context.getBean(QuorateServiceRegistry.class);
+            Registration own = context.getBean(Registration.class);
+            TestPropertyValues.of("spring.application.name=second").applyTo(context);
+            assertThat(registry.<String>getStatus(own)).isEqualTo("UP");
+            registry.setStatus(own, "DOWN");
+            assertThat(keys()).isEmpty();
+            registry.setStatus(own, "UP");
+            registry.register(own);
+            assertThat(keys()).containsExactly("services/second/127.0.0.1:8080");
+            TestPropertyValues.of("spring.application.name=third").applyTo(context);
+            context.getBean(ServiceRegistration.class).stop();
+            assertThat(keys()).isEmpty();
+        });
     }
 
     @Test
