@@ -77,15 +77,19 @@ class SavedIndexModelTest {
     void equalsTheIndexOfAllRecords(long seed) throws IOException {
         random = new Random(seed);
         int caughtUp = 0;
+        int intactSaves = 0;
         Set<Fault> refused = EnumSet.noneOf(Fault.class);
         Fault fault = Fault.NONE;
-        for (int round = 0; round < ROUNDS || caughtUp == 0 || refused.size() < Fault.values().length; round++) {
+        for (int round = 0;
+                round < ROUNDS || caughtUp == 0 || intactSaves == 0 || refused.size() < Fault.values().length;
+                round++) {
             assertThat(round).as("rounds, with refusals after %s", refused).isLessThan(20 * ROUNDS);
             MapLeaseAttachments leases = leases();
             SavedIndex index = new SavedIndex(engine, leases, file);
             long used = index.revision();
             assertThat(engine.scannedFrom).isEqualTo(used == 0 ? Bytes.EMPTY : RevisionKeys.of(used + 1, 0));
             if (savedRevision > 0) {
+                intactSaves++;
                 assertThat(used).isEqualTo(index.store().compactRevision() <= savedRevision ? savedRevision : 0);
             }
             caughtUp += used > 0 && used < index.store().revision() ? 1 : 0;

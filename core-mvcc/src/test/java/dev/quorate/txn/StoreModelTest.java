@@ -14,6 +14,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.Revision;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.text.FailureText;
@@ -28,11 +29,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the store with a model over random histories: responses, reads at old revisions, and hashes. */
 class StoreModelTest {
@@ -42,21 +40,34 @@ class StoreModelTest {
     private final StoreModel model = new StoreModel();
     private final TxnChecks checks = new TxnChecks(128);
     private final List<Change> changes = new ArrayList<>();
+    private final Tally<Check> tally = new Tally<>(Check.class);
     private long previousCompact = -1;
 
-    static LongStream seeds() {
-        return TestSeed.range(25);
+    /** The conditional rules. */
+    private enum Check {
+        TRANSACTION,
+        REVOKED_KEYS,
+        COMPACTION,
+        RECORD,
+        HASH,
+        COMPACTION_HASH,
+        COMPACTED_HASH,
+        FUTURE_HASH,
+        HISTORY
     }
 
     @Test
     void matchesModelOverRandomHistoriesWithOneSeed() {
-        matchesModelOverRandomHistories(TestSeed.VALUE);
+        run(TestSeed.VALUE);
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Test
     @Tag("slow")
-    void matchesModelOverRandomHistories(long seed) {
+    void matchesModelOverRandomHistories() {
+        Tally.requireEach(Check.class, 25, 100, seed -> new StoreModelTest().run(seed));
+    }
+
+    private Tally<Check> run(long seed) {
         RandomRequests requests = new RandomRequests(new Random(seed));
         for (int entry = 0; entry < ENTRIES; ) {
             WriteBatch batch = new WriteBatch();
@@ -89,6 +100,7 @@ class StoreModelTest {
             compare(seed, requests);
         }
         compareHistory(seed);
+        return tally;
     }
 
     private void change(RandomRequests requests, MvccWriter writer) {
@@ -105,7 +117,7 @@ class StoreModelTest {
                 checks.check(txn);
                 return "";
             });
-            if ("".equals(refused)) {
+            if (tally.applies(Check.TRANSACTION, "".equals(refused))) {
                 assertThat(outcome(() -> TxnExecutor.write(writer, txn, ResponseMemory.UNLIMITED)))
                         .as(txn.toString())
                         .isEqualTo(outcome(() -> model.txn(txn)));
@@ -116,6 +128,7 @@ class StoreModelTest {
                 fixture.leases.grant(lease);
             } else {
                 Set<Bytes> keys = model.keysOf(lease);
+                tally.countIf(Check.REVOKED_KEYS, !keys.isEmpty());
                 assertThat(fixture.leases.attached().get(lease)).isEqualTo(keys);
                 assertThat(writer.deleteKeys(new TreeSet<>(keys).descendingSet()))
                         .isEqualTo(keys.size());
@@ -143,7 +156,7 @@ class StoreModelTest {
     }
 
     private void endCompaction() {
-        if (fixture.store.writer().compactionPending()) {
+        if (tally.applies(Check.COMPACTION, fixture.store.writer().compactionPending())) {
             assertThat(fixture.store.compactRevision()).isEqualTo(model.compactRevision);
             fixture.compactAll();
             model.compacted(model.compactRevision, previousCompact);
@@ -169,6 +182,7 @@ class StoreModelTest {
         Bytes key = requests.key();
         KeyValue expected =
                 at < model.compactRevision ? null : model.states.get((int) at).get(key);
+        tally.countIf(Check.RECORD, expected != null);
         assertThat(fixture.store.recordAt(key, at)).isEqualTo(expected == null ? null : expected.encode());
         compareHash(seed, requests.below((int) model.revision() + 2));
         compareHash(seed, model.compactRevision);
@@ -178,13 +192,14 @@ class StoreModelTest {
         Object expected;
         int[] cached = model.compactHashes.get(revision);
         if (cached != null) {
+            tally.count(Check.COMPACTION_HASH);
             expected = List.of(cached[0], (long) cached[1], revision);
         } else {
             long upTo = revision == 0 ? model.revision() : revision;
             expected = List.of(model.hash(model.compactRevision, upTo), model.compactRevision, upTo);
-            if (revision > 0 && revision < model.compactRevision) {
+            if (tally.applies(Check.COMPACTED_HASH, revision > 0 && revision < model.compactRevision)) {
                 expected = "etcdserver: mvcc: required revision has been compacted";
-            } else if (revision > model.revision()) {
+            } else if (tally.applies(Check.FUTURE_HASH, revision > model.revision())) {
                 expected = "etcdserver: mvcc: required revision is a future revision";
             }
         }
@@ -193,6 +208,7 @@ class StoreModelTest {
             assertThat(hash.header().revision()).isEqualTo(model.revision());
             return List.of(hash.hash(), hash.compactRevision(), hash.hashRevision());
         });
+        tally.countIf(Check.HASH, cached == null && expected instanceof List);
         assertThat(outcome).as("seed %d, hash at %d", seed, revision).isEqualTo(expected);
     }
 
@@ -205,6 +221,7 @@ class StoreModelTest {
         Set<Revision> kept = model.rows.stream()
                 .map(row -> new Revision(row.main(), row.sub()))
                 .collect(Collectors.toSet());
+        tally.countIf(Check.HISTORY, !stored.isEmpty());
         assertThat(stored)
                 .as("seed %d", seed)
                 .isEqualTo(changes.stream()

@@ -22,18 +22,19 @@ import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchFilter;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.mvcc.Change;
 import dev.quorate.mvcc.RevisionChanges;
 import dev.quorate.mvcc.StoreFixture;
 import dev.quorate.txn.TxnExecutor;
+import dev.quorate.watch.WatchModel.Check;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WatchHubModelTest {
     private static final int STEPS = 1500;
 
+    /** The outcomes that need a tiny share. */
+    private enum Shortage {
+        REFUSAL,
+        REVISION_TOO_LARGE
+    }
+
+    private final Tally<Check> tally = new Tally<>(Check.class);
+    private final Tally<Shortage> shortages = new Tally<>(Shortage.class);
     private final FakeHistory history = new FakeHistory();
     private final ArrayDeque<RevisionChanges> published = new ArrayDeque<>();
     private final List<Client> clients = new ArrayList<>();
@@ -59,7 +68,7 @@ class WatchHubModelTest {
     private int valueLengthMax = 40;
 
     private final class Client {
-        final WatchModel model = new WatchModel(history, batchRevisionsMax, share().limitBytes());
+        final WatchModel model = new WatchModel(history, batchRevisionsMax, share().limitBytes(), tally);
         final HubStream stream;
         boolean available;
         Consumer<WatchResponse> check = response -> {};
@@ -75,6 +84,8 @@ class WatchHubModelTest {
                 return false;
             }
             model.take(response);
+            shortages.countIf(
+                    Shortage.REVISION_TOO_LARGE, response.cancelReason().contains("previous values"));
             check.accept(response);
             return true;
         }
@@ -82,8 +93,8 @@ class WatchHubModelTest {
 
     @Test
     void everyWatcherReceivesItsEventsWithOneSeed() {
-        run(0, 1, false);
-        run(0, 1, true);
+        TestSeed.forEach(1, seed -> run(seed, false));
+        TestSeed.forEach(1, seed -> run(seed, true));
         TestSeed.forEach(1, WatchHubModelTest::refusalsWithTinyShare);
     }
 
@@ -91,30 +102,29 @@ class WatchHubModelTest {
     @ValueSource(ints = {1, 2, 3, 4})
     @Tag("slow")
     void everyWatcherReceivesExactlyItsEvents(int group) {
-        run(group * 1000L, 60, false);
+        Tally.requireEach(Check.class, 60, 200, seed -> run(seed + group * 1000L, false));
     }
 
     @Test
     @Tag("slow")
     void everyWatcherOfRealStoreReceivesExactlyItsEvents() {
-        run(9000, 40, true);
+        Tally.requireEach(Check.class, 40, 200, seed -> run(seed + 9000, true));
     }
 
     /** The share holds only a few responses, and the previous values of some revisions exceed it. */
     @Test
     @Tag("slow")
     void everyWatcherReceivesItsEventsOrAnEndWithTinyShare() {
-        AtomicLong refusals = new AtomicLong();
-        TestSeed.forEach(40, seed -> refusals.addAndGet(refusalsWithTinyShare(seed)));
-        assertThat(refusals).hasPositiveValue();
+        Tally.requireEach(Shortage.class, 40, 200, WatchHubModelTest::refusalsWithTinyShare);
     }
 
-    private static long refusalsWithTinyShare(long seed) {
+    private static Tally<Shortage> refusalsWithTinyShare(long seed) {
         WatchHubModelTest test = new WatchHubModelTest();
         test.memory = new MemoryBudget(400_000);
         test.valueLengthMax = 12_000;
         test.run(new Random(seed));
-        return test.share().refusals();
+        test.shortages.countIf(Shortage.REFUSAL, test.share().refusals() > 0);
+        return test.shortages;
     }
 
     static LongStream seeds() {
@@ -179,12 +189,11 @@ class WatchHubModelTest {
         return memory.share(MemoryBudget.Use.WATCHES);
     }
 
-    private static void run(long seedOffset, int runs, boolean real) {
-        TestSeed.forEach(runs, seed -> {
-            WatchHubModelTest test = new WatchHubModelTest();
-            test.store = real ? new StoreFixture() : null;
-            test.run(new Random(seed + seedOffset));
-        });
+    private static Tally<Check> run(long seed, boolean real) {
+        WatchHubModelTest test = new WatchHubModelTest();
+        test.store = real ? new StoreFixture() : null;
+        test.run(new Random(seed));
+        return test.tally;
     }
 
     private void run(Random random) {
@@ -225,7 +234,7 @@ class WatchHubModelTest {
         drain(hub);
         for (Client client : clients) {
             for (WatchModel.WatcherState watcher : client.model.watchers.values()) {
-                if (!watcher.ended) {
+                if (tally.applies(Check.NOTHING_MISSING, !watcher.ended)) {
                     assertThat(client.model.expected(watcher, Long.MAX_VALUE)).isEmpty();
                 }
             }

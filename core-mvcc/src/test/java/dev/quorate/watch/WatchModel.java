@@ -11,6 +11,7 @@ import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchFilter;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.mvcc.Change;
 import dev.quorate.mvcc.RevisionChanges;
 import java.util.ArrayList;
@@ -27,6 +28,22 @@ final class WatchModel {
     /** The published revision at the time of the create request is not known. */
     static final long UNKNOWN = -1;
 
+    /** The conditional rules. */
+    enum Check {
+        STREAM_PROGRESS,
+        WATCHER_PROGRESS,
+        INVALID_REQUEST,
+        CHOSEN_ID,
+        COMPACTED,
+        CANCELED,
+        FRAGMENT,
+        WHOLE_REVISION,
+        PREVIOUS_VALUE,
+        PREVIOUS_VALUE_COMPACTED,
+        NOTHING_MISSING
+    }
+
+    private final Tally<Check> tally;
     private final FakeHistory history;
     private final int batchRevisionsMax;
     private final long shareBytes;
@@ -64,10 +81,11 @@ final class WatchModel {
     }
 
     WatchModel(FakeHistory history, int batchRevisionsMax) {
-        this(history, batchRevisionsMax, Long.MAX_VALUE);
+        this(history, batchRevisionsMax, Long.MAX_VALUE, new Tally<>(Check.class));
     }
 
-    WatchModel(FakeHistory history, int batchRevisionsMax, long shareBytes) {
+    WatchModel(FakeHistory history, int batchRevisionsMax, long shareBytes, Tally<Check> tally) {
+        this.tally = tally;
         this.shareBytes = shareBytes;
         this.history = history;
         this.batchRevisionsMax = batchRevisionsMax;
@@ -93,7 +111,7 @@ final class WatchModel {
         } else if (response.watchId() == -1) {
             assertThat(response.events()).isEmpty();
             for (WatcherState watcher : watchers.values()) {
-                if (!watcher.ended) {
+                if (tally.applies(Check.STREAM_PROGRESS, !watcher.ended)) {
                     assertThat(expected(watcher, response.header().revision())).isEmpty();
                     takeHeader(response, watcher);
                 }
@@ -121,6 +139,7 @@ final class WatchModel {
         if (request.startRevision() < 0
                 || request.range().isEmpty()
                 || (request.watchId() != 0 && watchers.containsKey(request.watchId()))) {
+            tally.count(Check.INVALID_REQUEST);
             assertThat(response.watchId()).isEqualTo(-1);
             assertThat(response.canceled()).isTrue();
             assertThat(response.cancelReason()).isNotEmpty();
@@ -134,7 +153,7 @@ final class WatchModel {
         assertThat(response.canceled()).isFalse();
         assertThat(response.cancelReason()).isEmpty();
         assertThat(watchers).doesNotContainKey(response.watchId());
-        if (request.watchId() != 0) {
+        if (tally.applies(Check.CHOSEN_ID, request.watchId() != 0)) {
             assertThat(response.watchId()).isEqualTo(request.watchId());
         }
         WatcherState watcher =
@@ -164,7 +183,7 @@ final class WatchModel {
         }
         assertThat(response.cancelReason()).isEmpty();
         assertThat(response.events()).isEmpty();
-        if (response.compactRevision() != 0) {
+        if (tally.applies(Check.COMPACTED, response.compactRevision() != 0)) {
             assertThat(watcher.ended).isFalse();
             assertThat(response.header().revision()).isZero();
             assertThat(response.compactRevision())
@@ -172,6 +191,7 @@ final class WatchModel {
                     .isLessThanOrEqualTo(history.compactRevision());
             watcher.ended = true;
         } else {
+            tally.count(Check.CANCELED);
             assertThat(cancels.merge(response.watchId(), -1, Integer::sum)).isNotNegative();
             watchers.remove(response.watchId());
         }
@@ -180,7 +200,7 @@ final class WatchModel {
     private void takeEvents(WatchResponse response, WatcherState watcher) {
         long revision = response.header().revision();
         takeHeader(response, watcher);
-        if (response.events().isEmpty()) {
+        if (tally.applies(Check.WATCHER_PROGRESS, response.events().isEmpty())) {
             assertThat(watcher.request.progressNotify()).isTrue();
             assertThat(revision).isGreaterThanOrEqualTo(watcher.request.startRevision());
             assertThat(expected(watcher, revision)).isEmpty();
@@ -203,11 +223,11 @@ final class WatchModel {
         assertThat(revision).isGreaterThanOrEqualTo(last);
         watcher.inFragment = response.fragment();
         watcher.fragmentEvents = received;
-        if (response.fragment()) {
+        if (tally.applies(Check.FRAGMENT, response.fragment())) {
             assertThat(watcher.request.fragment()).isTrue();
             return;
         }
-        if (received < expected.size()) {
+        if (tally.applies(Check.WHOLE_REVISION, received < expected.size())) {
             assertThat(expected.get(received).main())
                     .as("all events of a revision together")
                     .isGreaterThan(last);
@@ -227,10 +247,11 @@ final class WatchModel {
         Bytes before = history.recordEver(change.key(), change.main() - 1);
         KeyValue previous = event.prevKv();
         if (previous != null) {
+            tally.count(Check.PREVIOUS_VALUE);
             assertThat(prevKv).isTrue();
             assertThat(before).isNotNull();
             assertThat(previous.encode()).isEqualTo(before);
-        } else if (prevKv && before != null) {
+        } else if (tally.applies(Check.PREVIOUS_VALUE_COMPACTED, prevKv && before != null)) {
             assertThat(change.main() - 1).isLessThan(history.compactRevision());
         }
     }

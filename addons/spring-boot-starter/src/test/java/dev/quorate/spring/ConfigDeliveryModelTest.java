@@ -112,7 +112,11 @@ class ConfigDeliveryModelTest {
 
     @Test
     void validPropertiesEndEqualHoweverTheyWereDelivered(CapturedOutput output) throws InterruptedException {
-        for (int step = 0; step < 60; step++) {
+        long heldBack = 0;
+        for (int step = 0; step < 60 || heldBack == 0; step++) {
+            assertThat(step)
+                    .as("steps until a check finds a property that is held back")
+                    .isLessThan(300);
             List<ConfigFollower> followers = instances.stream()
                     .map(each -> each.getBean(ConfigFollower.class))
                     .toList();
@@ -127,6 +131,7 @@ class ConfigDeliveryModelTest {
                 followers.get(1).stop();
             }
             if (step % 10 == 9) {
+                heldBack += stored.values().stream().filter(this::isHeld).count();
                 followers.forEach(ConfigFollower::start);
                 for (ConfigurableApplicationContext instance : instances) {
                     check(instance, output);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.core;
 
+import dev.quorate.api.seed.Tally;
 import dev.quorate.raft.core.quorum.Joint;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.Message;
@@ -15,8 +16,19 @@ import java.util.Map;
  * for a violation.
  */
 final class Invariants {
+    /** The conditional rules. */
+    enum Check {
+        ONE_VOTE,
+        SAME_ENTRY,
+        READ_INDEX,
+        LEADER_COMPLETENESS,
+        DURABLE_ON_QUORUM,
+        LOG_MATCHING
+    }
+
     private record TermOf(long node, long term) {}
 
+    final Tally<Check> tally = new Tally<>(Check.class);
     private final List<SimulatedNode> nodes;
     private final Map<Long, Long> leaderByTerm = new HashMap<>();
     private final Map<TermOf, Long> votes = new HashMap<>();
@@ -25,7 +37,6 @@ final class Invariants {
     // terms of the durable hard states; these never decrease, not even in a crash
     private final Map<Long, Long> terms = new HashMap<>();
     private long committed = 1;
-    private int reads;
 
     Invariants(List<SimulatedNode> nodes) {
         this.nodes = nodes;
@@ -39,8 +50,8 @@ final class Invariants {
         return leaderByTerm.size();
     }
 
-    int reads() {
-        return reads;
+    long reads() {
+        return tally.of(Check.READ_INDEX);
     }
 
     private static void require(boolean holds, String rule, Object... values) {
@@ -52,6 +63,7 @@ final class Invariants {
     /** A member never sends votes for two candidates in the same term, not even after a crash. */
     void sent(Message message) {
         if (message.type() == MessageType.VOTE_RESPONSE && !message.reject()) {
+            tally.count(Check.ONE_VOTE);
             Long before = votes.putIfAbsent(new TermOf(message.from(), message.term()), message.to());
             require(before == null || before == message.to(), "at most one vote per term", message);
         }
@@ -68,6 +80,7 @@ final class Invariants {
         if (at == chosen.size()) {
             chosen.add(entry);
         } else {
+            tally.count(Check.SAME_ENTRY);
             require(
                     chosen.get(at).equals(entry),
                     "all members apply the same entry at an index",
@@ -79,7 +92,7 @@ final class Invariants {
     }
 
     void read(long index, long atLeast) {
-        reads++;
+        tally.count(Check.READ_INDEX);
         require(index >= atLeast, "a read index covers all entries committed before the request", index, atLeast);
     }
 
@@ -101,7 +114,7 @@ final class Invariants {
             if (other == null) {
                 completeness(node, core);
             }
-            if (core.commitIndex() > before) {
+            if (tally.applies(Check.DURABLE_ON_QUORUM, core.commitIndex() > before)) {
                 durableOnQuorum(node, core);
             }
         }
@@ -121,6 +134,7 @@ final class Invariants {
         LogView log = core.state().log();
         for (int at = chosen.size() - 1; at >= 0 && chosen.get(at).index() >= log.firstIndex(); at--) {
             Entry entry = chosen.get(at);
+            tally.count(Check.LEADER_COMPLETENESS);
             require(
                     log.matches(entry.term(), entry.index()),
                     "a new leader has all committed entries",
@@ -154,11 +168,12 @@ final class Invariants {
         }
     }
 
-    private static void logsMatch(MemoryStorage one, MemoryStorage other) {
+    private void logsMatch(MemoryStorage one, MemoryStorage other) {
         long first = Math.max(one.firstIndex(), other.firstIndex());
         boolean equal = false;
         for (long index = Math.min(one.lastIndex(), other.lastIndex()); index >= first; index--) {
             boolean same = one.term(index) == other.term(index);
+            tally.countIf(Check.LOG_MATCHING, equal);
             require(same || !equal, "logs match up to a matching entry", index);
             equal |= same;
         }

@@ -3,34 +3,33 @@ package dev.quorate.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
-import java.util.stream.LongStream;
+import dev.quorate.raft.core.Invariants.Check;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs simulations of cores. {@code dev/test/simulate} runs more seeds. */
 final class SimulationTest {
     private static final int EVENTS = 20_000;
 
-    static LongStream seeds() {
-        return TestSeed.range(20);
+    @Test
+    void keepsTheInvariantsOfRaftWithOneSeed() {
+        run(TestSeed.VALUE);
     }
 
     @Test
-    void keepsTheInvariantsOfRaftWithOneSeed() {
-        keepsTheInvariantsOfRaft(TestSeed.VALUE);
+    @Tag("slow")
+    void keepsTheInvariantsOfRaft() {
+        Tally.requireEach(Check.class, 20, 60, SimulationTest::run);
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    @Tag("slow")
-    void keepsTheInvariantsOfRaft(long seed) {
+    private static Tally<Check> run(long seed) {
         Simulation simulation = new Simulation(seed);
         simulation.run(EVENTS);
         assertThat(simulation.invariants().committed()).as("seed %d", seed).isGreaterThan(50);
         assertThat(simulation.invariants().leaders()).as("seed %d", seed).isPositive();
+        return simulation.invariants().tally;
     }
 
     @Test

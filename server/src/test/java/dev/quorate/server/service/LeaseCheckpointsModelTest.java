@@ -58,6 +58,8 @@ class LeaseCheckpointsModelTest implements LeaseCheckpoints.Cluster, Clock {
     private long nanos;
     private int expired;
     private int saves;
+    private int renewals;
+    private int earlierRenewals;
 
     @Override
     public long monotonicNanos() {
@@ -134,6 +136,7 @@ class LeaseCheckpointsModelTest implements LeaseCheckpoints.Cluster, Clock {
     private void renew(long id) {
         long sent = nanos;
         if (leaderKind == Kind.EARLIER) {
+            earlierRenewals++;
             assertThat(lessor.renew(id, nanos).outcome())
                     .as("a renewal that would keep a checkpoint")
                     .isNotEqualTo(Renewal.Outcome.CHECKPOINTED);
@@ -141,6 +144,7 @@ class LeaseCheckpointsModelTest implements LeaseCheckpoints.Cluster, Clock {
         }
         var unused = leader.renew(id).thenAccept(renewal -> {
             if (renewal.outcome() == Renewal.Outcome.RENEWED) {
+                renewals++;
                 promised.merge(id, sent + TTL * SECOND, Math::max);
             }
         });
@@ -191,6 +195,8 @@ class LeaseCheckpointsModelTest implements LeaseCheckpoints.Cluster, Clock {
             step();
         }
         assertThat(expired).isPositive();
+        assertThat(renewals).isPositive();
+        assertThat(earlierRenewals > 0).isEqualTo(members.contains(Kind.EARLIER));
         assertThat(saves > 0).isEqualTo(!members.contains(Kind.EARLIER));
     }
 

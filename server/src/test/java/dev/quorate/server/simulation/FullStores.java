@@ -10,6 +10,7 @@ import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.seed.Tally;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,14 @@ final class FullStores implements AutoCloseable {
     private static final int KEPT_KEYS_MAX = 3;
     private static final int WAIT_MILLIS_MAX = 30_000;
 
+    /** The conditional rules. */
+    enum Check {
+        EXCEEDED_QUOTA,
+        RETURN_AFTER_MISSED_ALARM,
+        RETURN_AFTER_SEEN_ALARM
+    }
+
+    final Tally<Check> tally = new Tally<>(Check.class);
     private final ServerSimulation world;
     private ServerMember away;
     private boolean isAway;
@@ -100,11 +109,15 @@ final class FullStores implements AutoCloseable {
             CompletableFuture<?> put = put(writer, key);
             await("a write ends", put::isDone);
             if (reachable().stream().anyMatch(life -> isFull(life.host().storage()))) {
+                tally.count(Check.EXCEEDED_QUOTA);
                 await("a member whose data exceeds its quota raises NOSPACE", this::hasAlarm);
             }
         }
         world.pass(1_000);
-        alarms += hasAlarm() ? 1 : 0;
+        if (hasAlarm()) {
+            alarms++;
+            tally.count(isAway ? Check.RETURN_AFTER_MISSED_ALARM : Check.RETURN_AFTER_SEEN_ALARM);
+        }
     }
 
     /** The quota samples the size, so it may miss one write. */

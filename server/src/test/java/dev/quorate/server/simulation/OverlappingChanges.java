@@ -5,6 +5,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.seed.Tally;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -22,6 +23,13 @@ final class OverlappingChanges implements AutoCloseable {
     private static final int ROUND_EVENTS = 1_000;
     private static final int VOTERS_MIN = 4;
 
+    /** The conditional rules. */
+    enum Check {
+        QUORUM_WITH_LOST_VOTER,
+        REJECTED_ADDITION
+    }
+
+    final Tally<Check> tally = new Tally<>(Check.class);
     private final ServerSimulation world;
     private final Set<Long> lost = new HashSet<>(); // lookups only
     private int urls;
@@ -74,6 +82,7 @@ final class OverlappingChanges implements AutoCloseable {
                 } else if (EtcdException.causeOf(failure) instanceof EtcdException known
                         && known.is(EtcdError.UNHEALTHY)) {
                     rejected++;
+                    tally.countIf(Check.REJECTED_ADDITION, adds);
                     unsafe.add(url);
                 }
             }));
@@ -90,6 +99,7 @@ final class OverlappingChanges implements AutoCloseable {
         // A new member may still have an earlier configuration, or none.
         ServerProcess life = Collections.max(
                 world.others(null), Comparator.comparingLong(any -> any.status().appliedIndex()));
+        tally.countIf(Check.QUORUM_WITH_LOST_VOTER, voters(life).stream().anyMatch(lost::contains));
         world.rules().require(isQuorum(voters(life), 0), "membership changes keep the quorum", life, voters(life));
         world.rules()
                 .require(

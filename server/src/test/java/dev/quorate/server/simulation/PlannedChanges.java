@@ -6,6 +6,7 @@ import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.seed.Tally;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,17 @@ final class PlannedChanges {
     private static final int PENDING_MAX = 12;
     private static final long LEASE = 7;
 
+    /** The conditional rules, and the changes that must fail no request. */
+    enum Check {
+        RENEWAL,
+        CALL_ORDER,
+        LEADER_MOVED,
+        LEADER_REMOVED,
+        LEADER_RESTARTED,
+        FOLLOWER_RESTARTED
+    }
+
+    final Tally<Check> tally = new Tally<>(Check.class);
     private final ServerWorld world;
     private final ServerSettings settings;
     private final List<ServerMember> all;
@@ -79,10 +91,10 @@ final class PlannedChanges {
         } else if (dice == 8) {
             ask(life, life.services().leases().timeToLive(LEASE, false), any -> {});
         } else {
-            ask(
-                    life,
-                    life.services().leases().keepAlive(LEASE),
-                    renewed -> world.rules().require(renewed.ttlSeconds() > 0, "a renewed lease survives", life));
+            ask(life, life.services().leases().keepAlive(LEASE), renewed -> {
+                tally.count(Check.RENEWAL);
+                world.rules().require(renewed.ttlSeconds() > 0, "a renewed lease survives", life);
+            });
         }
     }
 
@@ -91,6 +103,7 @@ final class PlannedChanges {
         ask(life, life.services().kv().put(put), answer -> {
             world.revisions().observe(answer.header().revision());
             Long last = lastAnswered.put(life, number);
+            tally.countIf(Check.CALL_ORDER, last != null);
             world.rules().require(last == null || last < number, "writes are applied in call order", life, number);
         });
     }
@@ -131,7 +144,7 @@ final class PlannedChanges {
         int dice = world.dice(8);
         if (dice < 3) {
             change = leader.services().maintenance().moveLeader(other.id());
-            ask(leader, change, any -> {});
+            ask(leader, change, any -> tally.countIf(Check.LEADER_MOVED, other.id() != leader.memberId()));
         } else if (dice == 3 && present.size() > 3) {
             leaving = leader.host();
             removing = true;
@@ -140,6 +153,7 @@ final class PlannedChanges {
         } else {
             ServerProcess stopping = dice < 7 ? leader : life;
             leaving = stopping.host();
+            tally.count(stopping.status().isLeader() ? Check.LEADER_RESTARTED : Check.FOLLOWER_RESTARTED);
             change = stopping.handOver();
         }
     }
@@ -155,6 +169,7 @@ final class PlannedChanges {
             removing = false;
         } else if (!life.isBusy() && (removing ? life.isRemoved() : pending.getOrDefault(life, 0) == 0)) {
             if (removing) {
+                tally.count(Check.LEADER_REMOVED);
                 member.retire();
             }
             member.stop(world);

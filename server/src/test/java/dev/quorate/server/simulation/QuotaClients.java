@@ -13,6 +13,7 @@ import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.problem.QuotaReport;
 import dev.quorate.api.problem.QuotaReport.Usage;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.quota.QuotaRules;
 import dev.quorate.quota.RulesParser;
 import dev.quorate.server.apply.MemberState;
@@ -54,6 +55,16 @@ final class QuotaClients {
             .map(text -> RulesParser.parse(text.getBytes(StandardCharsets.UTF_8)))
             .toList();
 
+    /** The conditional rules, and the events that change the usage without a write. */
+    enum Check {
+        REJECTED_BY_THREE_MEMBERS,
+        APPLIED_PUT,
+        APPLIED_TXN,
+        EXACT_USAGE,
+        SNAPSHOT,
+        EXPIRY
+    }
+
     private static final class Write {
         final String prefix;
         final RequestOp request;
@@ -67,6 +78,7 @@ final class QuotaClients {
         }
     }
 
+    final Tally<Check> tally = new Tally<>(Check.class);
     private final ServerWorld world;
     private final Client client;
     private final List<Write> writes = new ArrayList<>(); // each value starts with the position of its write
@@ -78,11 +90,6 @@ final class QuotaClients {
     QuotaClients(ServerWorld world, Client client) {
         this.world = world;
         this.client = client;
-    }
-
-    /** Returns the number of members that have rejected a write. */
-    int rejectingMembers() {
-        return rejectingMembers.size();
     }
 
     void ask(ServerProcess process, long lease) {
@@ -140,6 +147,7 @@ final class QuotaClients {
             if (QuotaReport.isExceeded(failure)) {
                 write.rejected = true;
                 rejectingMembers.add(process.memberId());
+                tally.countIf(Check.REJECTED_BY_THREE_MEMBERS, rejectingMembers.size() == 3);
                 boolean exceeded = LongStream.rangeClosed(
                                 floor, world.revisions().last())
                         .anyMatch(revision -> !fits(write, revision));
@@ -199,6 +207,7 @@ final class QuotaClients {
     }
 
     private void checkApplied(Write write, long main) {
+        tally.count(write.prefix.equals(TXNS) ? Check.APPLIED_TXN : Check.APPLIED_PUT);
         boolean fitted = LongStream.range(write.memberRevision, main).anyMatch(revision -> fits(write, revision));
         world.rules().require(fitted && !write.rejected, "only a write that fits its quotas is applied", main);
         Map<Bytes, Integer> sizes = sizes(Bytes.utf8(write.prefix), main);
@@ -215,6 +224,7 @@ final class QuotaClients {
         MemberState state = process.member().state();
         for (Usage usage : state.prefixQuotas().fullest()) {
             Map<Bytes, Integer> sizes = sizes(usage.prefix(), state.store().revision());
+            tally.countIf(Check.EXACT_USAGE, !usage.counting() && !sizes.isEmpty());
             boolean bytes = usage.counting() ? !settled && usage.bytes() <= sum(sizes) : usage.bytes() == sum(sizes);
             world.rules().require(usage.keys() == sizes.size() && bytes, "the usage is exact", process, usage, sizes);
         }

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.simulation;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.quorate.api.seed.TestSeed;
-import dev.quorate.raft.simulation.Violation;
+import dev.quorate.api.seed.Tally;
+import dev.quorate.server.simulation.QuotaClients.Check;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -13,24 +11,17 @@ import org.junit.jupiter.api.Test;
 final class QuotaSimulationTest {
     @Test
     void keepsThePromisesOfTheManualUnderFaults() {
-        int rejectingMembers = 0;
-        int snapshots = 0;
-        int expiries = 0;
-        for (long seed = TestSeed.VALUE; seed < TestSeed.VALUE + Integer.getInteger("quota.seeds", 3); seed++) {
+        int seeds = Integer.getInteger("quota.seeds", 3);
+        Tally.requireEach(Check.class, seeds, seeds + 20, seed -> {
             try (ServerSimulation simulation = new ServerSimulation(seed, 3)) {
                 QuotaClients clients = simulation.addQuotasAndFaults();
                 simulation.run(20_000);
                 simulation.pass(10);
                 simulation.others(null).forEach(clients::finish);
-                rejectingMembers = Math.max(rejectingMembers, clients.rejectingMembers());
-                snapshots += simulation.leases().replacements();
-                expiries += simulation.leases().expired();
-            } catch (Violation e) {
-                throw new AssertionError("-Dquorate.seed=" + seed, e);
+                clients.tally.countIf(Check.SNAPSHOT, simulation.leases().replacements() > 0);
+                clients.tally.countIf(Check.EXPIRY, simulation.leases().expired() > 0);
+                return clients.tally;
             }
-        }
-        assertThat(rejectingMembers).isEqualTo(3);
-        assertThat(snapshots).isPositive();
-        assertThat(expiries).isPositive();
+        });
     }
 }

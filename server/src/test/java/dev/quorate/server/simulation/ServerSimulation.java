@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -160,8 +161,8 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
                 .orElseThrow();
     }
 
-    int plannedChanges() {
-        return planned == null ? 0 : planned.changes();
+    PlannedChanges planned() {
+        return Objects.requireNonNull(planned);
     }
 
     private void found(int count) {

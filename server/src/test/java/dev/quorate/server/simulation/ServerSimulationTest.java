@@ -8,11 +8,8 @@ import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
 import dev.quorate.server.simulation.ServerRules.Check;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Short simulations of complete members. {@code dev/test/simulate --profile server} runs more seeds, and each of them
@@ -20,10 +17,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 final class ServerSimulationTest {
     private static final int EVENTS = 20_000;
-
-    static LongStream seeds() {
-        return TestSeed.range(6);
-    }
 
     @Test
     void findsNoViolationWithOneSeed() {
@@ -47,37 +40,49 @@ final class ServerSimulationTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Test
     @Tag("slow")
-    void aPlannedChangeFailsNoRequest(long seed) {
+    void aPlannedChangeFailsNoRequest() {
+        Tally.requireEach(PlannedChanges.Check.class, 6, 60, ServerSimulationTest::runPlanned);
+    }
+
+    private static Tally<PlannedChanges.Check> runPlanned(long seed) {
         try (ServerSimulation simulation = ServerSimulation.withPlannedChanges(seed)) {
             simulation.run(EVENTS);
-            assertThat(simulation.plannedChanges()).isGreaterThan(2);
+            assertThat(simulation.planned().changes()).isGreaterThan(2);
+            return simulation.planned().tally;
         } catch (Violation e) {
             throw new AssertionError("dev/test/simulate --seed " + seed + " --profile planned", e);
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Test
     @Tag("slow")
-    void overlappingMembershipChangesKeepTheQuorum(long seed) {
+    void overlappingMembershipChangesKeepTheQuorum() {
+        Tally.requireEach(OverlappingChanges.Check.class, 6, 60, ServerSimulationTest::runOverlap);
+    }
+
+    private static Tally<OverlappingChanges.Check> runOverlap(long seed) {
         try (OverlappingChanges changes = new OverlappingChanges(seed)) {
             changes.run(EVENTS / 4);
             assertThat(changes.accepted()).isPositive();
+            return changes.tally;
         } catch (Violation e) {
             throw new AssertionError("dev/test/simulate --seed " + seed + " --events 5000 --profile overlap", e);
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Test
     @Tag("slow")
-    void onlyAStoreThatIsFullInThePresentRaisesTheAlarm(long seed) {
+    void onlyAStoreThatIsFullInThePresentRaisesTheAlarm() {
+        Tally.requireEach(FullStores.Check.class, 6, 60, ServerSimulationTest::runNoSpace);
+    }
+
+    private static Tally<FullStores.Check> runNoSpace(long seed) {
         try (FullStores stores = new FullStores(seed)) {
             stores.run(EVENTS / 2);
             assertThat(stores.alarms()).isPositive();
+            return stores.tally;
         } catch (Violation e) {
             throw new AssertionError("dev/test/simulate --seed " + seed + " --events 10000 --profile nospace", e);
         }

@@ -10,7 +10,9 @@ import dev.quorate.Quorate;
 import dev.quorate.QuorateException;
 import dev.quorate.Subscription;
 import dev.quorate.Txn;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.tests.client.ModelRun.Check;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,10 +64,22 @@ final class ModelApplication {
         final AtomicInteger restores = new AtomicInteger();
         volatile boolean paused;
         private final Map<String, List<Hold>> holds = new HashMap<>();
+        private final Tally<Check> tally; // guarded by itself
+
+        Shared(Tally<Check> tally) {
+            this.tally = tally;
+        }
+
+        void countIf(Check rule, boolean applies) {
+            synchronized (tally) {
+                tally.countIf(rule, applies);
+            }
+        }
 
         /** The threads of two holders may come here in either order, so the tokens tell which hold is the earlier. */
         synchronized void acquired(String name, Hold hold) {
             List<Hold> all = holds.computeIfAbsent(name, key -> new ArrayList<>());
+            countIf(Check.ONE_HOLDER, !all.isEmpty());
             all.add(hold);
             long last = all.stream().mapToLong(Hold::token).max().orElseThrow();
             all.removeIf(each -> each.token() < last && !each.isHeld());
@@ -140,6 +154,7 @@ final class ModelApplication {
             Optional<String> read = store.get(key).map(Entry::text);
             boolean mayBeGone =
                     System.nanoTime() - sentNanos >= SLOT_TTL.toNanos() || shared.restores.get() != restores;
+            shared.countIf(Check.KEY_LASTS_FOR_TTL, !mayBeGone);
             if (!mayBeGone && !read.equals(Optional.of(value))) {
                 shared.violations.add(new AssertionError(key + " has not lasted for its TTL: " + read));
             }
@@ -161,7 +176,7 @@ final class ModelApplication {
                 }
                 Hold former = formerHold;
                 if (former != null) {
-                    write(store, "lock", former);
+                    shared.countIf(Check.LATE_WRITE_FENCED, !write(store, "lock", former));
                 }
                 formerHold = hold;
                 LockSupport.parkNanos(PACE.toNanos());
@@ -179,6 +194,7 @@ final class ModelApplication {
             write(store, "lock", hold);
             LockSupport.parkNanos(PACE.toNanos());
         } while (System.nanoTime() - setNanos < PACE.toNanos());
+        shared.countIf(Check.MAXIMUM_HOLD_TIME, true);
         if (hold.isHeld()) {
             shared.violations.add(new AssertionError(hold + " has outlasted its maximum hold time"));
         }

@@ -19,6 +19,7 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.waiting.Conditions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ final class ModelRun {
 
     private final ModelCluster cluster;
     private final Log log;
-    private final ModelApplication.Shared shared = new ModelApplication.Shared();
+    private final ModelApplication.Shared shared;
     private final List<ModelApplication> applications = new ArrayList<>();
     private final List<ModelHistory> histories = new ArrayList<>(List.of(new ModelHistory()));
     private int marks;
@@ -64,7 +65,17 @@ final class ModelRun {
         }
     }
 
-    ModelRun(ModelCluster cluster, Log log) {
+    /** The rules that apply only with some timings or draws. */
+    enum Check {
+        ONE_HOLDER,
+        LATE_WRITE_FENCED,
+        MAXIMUM_HOLD_TIME,
+        KEY_LASTS_FOR_TTL,
+        REGISTRATION_KEPT
+    }
+
+    ModelRun(ModelCluster cluster, Log log, Tally<Check> tally) {
+        shared = new ModelApplication.Shared(tally);
         this.cluster = cluster;
         this.log = log;
     }
@@ -205,6 +216,7 @@ final class ModelRun {
             Map<String, Long> listed = new HashMap<>();
             list(SERVICES).forEach(entry -> listed.put(entry.key(), entry.revision()));
             boolean late = System.nanoTime() - untilNanos >= 0;
+            shared.countIf(Check.REGISTRATION_KEPT, !late && !revisions.isEmpty());
             assertThat(late || listed.entrySet().containsAll(revisions.entrySet()))
                     .as("no client deletes its registration after an outage: %s before, %s after", revisions, listed)
                     .isTrue();

@@ -4,8 +4,10 @@ package dev.quorate.tests.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.Quorate;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.tests.client.ModelCluster.Target;
+import dev.quorate.tests.client.ModelRun.Check;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,6 +41,9 @@ import org.junit.jupiter.api.io.TempDir;
 class RecipesModelIT {
     /** Then a new cluster begins, because the model keeps each state. */
     private static final int CLUSTER_ROUNDS_MAX = 12;
+
+    /** In a shorter run, the timing may keep a rule from applying. */
+    private static final int LONG_RUN_ROUNDS = 60;
 
     private enum Fault {
         RESTORE(false),
@@ -134,15 +139,25 @@ class RecipesModelIT {
             Collections.shuffle(kinds, draws);
             faults.addAll(kinds);
         }
+        Tally<Check> tally = new Tally<>(Check.class);
         for (int first = 0; first < rounds; first += CLUSTER_ROUNDS_MAX) {
-            run(target, first, faults.subList(first, Math.min(rounds, first + CLUSTER_ROUNDS_MAX)), draws);
+            run(target, first, faults.subList(first, Math.min(rounds, first + CLUSTER_ROUNDS_MAX)), draws, tally);
+        }
+        synchronized (tally) {
+            System.out.println("rules that applied to " + target + ": " + tally);
+            if (rounds >= LONG_RUN_ROUNDS && kinds.contains(Fault.OUTAGE)) {
+                assertThat(tally.occurred())
+                        .as("rules that applied to %s", target)
+                        .containsExactly(Check.values());
+            }
         }
     }
 
-    private void run(Target target, int first, List<Fault> faults, Random draws)
+    private void run(Target target, int first, List<Fault> faults, Random draws, Tally<Check> tally)
             throws IOException, InterruptedException {
         String name = "--target " + target.name().toLowerCase(Locale.ROOT) + " --seed " + seed;
-        ModelRun run = new ModelRun(new ModelCluster(target, work.resolve(target + "-from-round-" + first)), log);
+        ModelRun run =
+                new ModelRun(new ModelCluster(target, work.resolve(target + "-from-round-" + first)), log, tally);
         String step = "start";
         long start = System.nanoTime();
         try {

@@ -3,12 +3,12 @@ package dev.quorate.tests.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,21 +19,21 @@ import org.junit.jupiter.api.io.TempDir;
 class LiveCopyModelTest {
     private static final int STEPS = Integer.getInteger("quorate.steps", 120);
 
-    private final long seed = TestSeed.VALUE;
-
     @Test
     void copiesAMockInAShortRun() {
         try (MockSource source = new MockSource("a1")) {
-            assertThat(check(source, 12)).isNotEmpty();
+            assertThat(check(TestSeed.VALUE, source, 12).outcomes).isNotEmpty();
         }
     }
 
     @Test
     @Tag("slow")
     void copiesAMock() {
-        try (MockSource source = new MockSource("a1")) {
-            assertThat(check(source, STEPS)).contains("complete");
-        }
+        Tally.requireEach(RandomCopies.Check.class, 1, 8, seed -> {
+            try (MockSource source = new MockSource("a1")) {
+                return check(seed, source, STEPS).tally;
+            }
+        });
     }
 
     @Test
@@ -41,13 +41,12 @@ class LiveCopyModelTest {
     void copiesRealEtcd(@TempDir Path work) throws Exception {
         Path etcd = TestPrograms.oldEtcdProgramOrSkip("etcd");
         try (ServerProcess server = ServerProcess.start(etcd, work, List.of("--enable-v2", "--unsafe-no-fsync"))) {
-            assertThat(check(new EtcdSource("http://" + server.endpoint()), STEPS / 2))
-                    .contains("complete");
+            assertThat(check(TestSeed.VALUE, new EtcdSource("http://" + server.endpoint()), STEPS / 2).outcomes)
+                    .containsKey("complete");
         }
     }
 
-    /** Returns the outcomes of the copies. */
-    private Set<String> check(Source source, int steps) {
+    private static RandomCopies check(long seed, Source source, int steps) {
         try (Target target = new Target();
                 MockSource other = new MockSource("b2")) {
             RandomCopies copies = new RandomCopies(seed, target, List.of(source, other));
@@ -59,7 +58,7 @@ class LiveCopyModelTest {
                 }
             }
             System.out.println("-Dquorate.seed=" + seed + ": " + copies.outcomes);
-            return copies.outcomes.keySet();
+            return copies;
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.migrate.Migration;
 import dev.quorate.raft.log.Wal;
@@ -53,6 +54,13 @@ class MigrationModelTest {
         }
     };
 
+    /** The conditional rules. */
+    private enum Check {
+        REFUSED,
+        MIGRATED
+    }
+
+    private final Tally<Check> tally = new Tally<>(Check.class);
     private final Random random = TestSeed.random();
     private final CommandLines lines = new CommandLines(() -> {});
 
@@ -76,6 +84,12 @@ class MigrationModelTest {
     @Tag("slow")
     void everyMemberHasTheDataOfTheModelOrIsUnchanged() throws IOException {
         check(HISTORIES);
+        // Few random histories end with different values in the two stores.
+        V2History conflict = V2History.random(random, ALL, true).plus(set("/top", "v2"), put("/top", "v3"));
+        Path data = work.resolve("conflict");
+        EtcdFiles.single().write(data, 0, conflict, progress(conflict, 0));
+        migrate(data, conflict, Options.DEFAULTS);
+        assertThat(tally.occurred()).containsExactly(Check.values());
     }
 
     private void check(int histories) throws IOException {
@@ -122,6 +136,7 @@ class MigrationModelTest {
 
         assertThat(output).isEqualTo(dry.replace("would migrate", "migrated"));
         if (expected.isEmpty()) {
+            tally.count(Check.REFUSED);
             assertThat(output).startsWith("1 ").contains("different values: [/top]");
             assertThat(FileTree.read(data)).isEqualTo(before);
             return;
@@ -130,6 +145,7 @@ class MigrationModelTest {
                 .startsWith("0 ")
                 .contains("compared with the source: " + (expected.get().size() - 1) + " keys");
         assertThat(MigratedCluster.content(data)).as(output).isEqualTo(expected.get());
+        tally.count(Check.MIGRATED);
         FileTree after = FileTree.read(data);
         assertThat(lines.run(command, data)).contains("migrated before");
         assertThat(FileTree.read(data)).isEqualTo(after);

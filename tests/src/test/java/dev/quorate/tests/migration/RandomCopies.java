@@ -4,6 +4,7 @@ package dev.quorate.tests.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.tests.migration.V2Tree.Change;
 import java.util.ArrayList;
@@ -30,6 +31,21 @@ final class RandomCopies {
     private static final List<String> NAMES = List.of("a", "a", "b", "b", "ab", "_h", "ü +%");
     private static final List<String> VALUES = List.of("", "1", "2", "\"q\"\\\n", "é😀");
 
+    /** The conditional rules. */
+    enum Check {
+        MUST_CONTINUE,
+        MUST_REFUSE,
+        KEYS_OUTSIDE,
+        FOREIGN_KEYS,
+        DRY_RUN,
+        CAUGHT_UP,
+        KILLED,
+        DISTURBED,
+        COMPLETE,
+        TTL
+    }
+
+    final Tally<Check> tally = new Tally<>(Check.class);
     private final Random random;
     private final Target target;
     private final List<Source> sources;
@@ -136,8 +152,11 @@ final class RandomCopies {
         String outcome = run();
         outcomes.merge(outcome, 1, Integer::sum);
 
+        tally.countIf(Check.KILLED, outcome.equals("killed"));
+        tally.countIf(Check.KEYS_OUTSIDE, !outside.isEmpty());
         assertThat(outside()).as("keys outside %s", prefix).isEqualTo(outside);
         Map<String, KeyValue> keys = target.keys("/");
+        tally.countIf(Check.FOREIGN_KEYS, !foreign.isEmpty());
         foreign.forEach((key, revision) -> assertThat(
                         keys.containsKey(key) ? keys.get(key).modRevision() : 0)
                 .as("revision of the key %s of another client", key)
@@ -163,6 +182,8 @@ final class RandomCopies {
                 && (intact.containsKey(prefix)
                         || undone.contains(prefix)
                         || foreign.keySet().stream().anyMatch(key -> key.startsWith(prefix)));
+        tally.countIf(Check.MUST_CONTINUE, mustAccept && !empty);
+        tally.countIf(Check.MUST_REFUSE, mustRefuse);
         boolean dry = oneIn(6);
         long revision = target.revision();
         int callsMax = !dry && oneIn(4) ? 3 + random.nextInt(12) : Integer.MAX_VALUE;
@@ -194,6 +215,7 @@ final class RandomCopies {
         assertThat(dry && !mustRefuse).as("wrong success: %s", run.output()).isTrue();
         assertThat(run.output())
                 .contains("the source has " + source.tree().files(prefix, ttl).size() + " keys");
+        tally.count(Check.DRY_RUN);
         return "dry";
     }
 
@@ -204,7 +226,7 @@ final class RandomCopies {
             } else {
                 writeToSource();
             }
-            if (catchUp(run)) {
+            if (tally.applies(Check.CAUGHT_UP, catchUp(run))) {
                 assertThat(target.values(prefix))
                         .as("keys while following")
                         .isEqualTo(source.tree().files(prefix, ttl));
@@ -225,9 +247,11 @@ final class RandomCopies {
         assertThat(code).as(run.output()).isEqualTo(disturbed ? 1 : 0);
         if (disturbed) {
             assertThat(run.output()).contains("another client has changed");
+            tally.count(Check.DISTURBED);
             return "disturbed";
         }
         checkResult(run);
+        tally.count(Check.COMPLETE);
         return "complete";
     }
 
@@ -254,6 +278,7 @@ final class RandomCopies {
                 .endsWith("the copy is complete up to index " + source.tree().index + "\n");
         target.keys(prefix).forEach((key, stored) -> {
             long seconds = ttl.equals("lease") ? source.tree().ttl(key) : 0;
+            tally.countIf(Check.TTL, seconds > 0);
             assertThat(stored.lease() == 0 ? 0 : target.grantedTtl(stored.lease()))
                     .as("TTL of %s", key)
                     .isBetween(seconds / 2, seconds); // time passes in a real server

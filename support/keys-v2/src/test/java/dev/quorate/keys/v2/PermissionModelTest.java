@@ -19,6 +19,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.util.ArrayList;
@@ -51,6 +52,15 @@ class PermissionModelTest {
     /** A stored value names its key, so that each text shows from which keys it stems. */
     private static final Pattern SECRET = Pattern.compile("secret<([^>]*)>");
 
+    /** The conditional rules. */
+    private enum Check {
+        FAILED_COMPARISON,
+        PREVIOUS_NODE,
+        WATCH_EVENT,
+        EXPIRY
+    }
+
+    private final Tally<Check> tally = new Tally<>(Check.class);
     private final EmbeddedMember member = EmbeddedMember.inMemory().start();
     private final KeySpaceState state = new KeySpaceState(() -> 1_700_000_000_000L, new MemoryShare(1 << 30));
     private final Random random = new Random(SEED);
@@ -65,23 +75,25 @@ class PermissionModelTest {
 
     @Test
     void neitherShowsNorChangesKeysThatV3DeniesInAShortRun() {
-        check(3);
+        check(3, 3);
         assertThat(denials).isPositive();
     }
 
     @Test
     @Tag("slow")
     void neitherShowsNorChangesKeysThatV3Denies() {
-        check(USERS);
+        check(USERS, 5 * USERS);
+        assertThat(tally.occurred()).containsExactly(Check.values());
         assertThat(List.of(changes, shown, denials)).allMatch(count -> count > 100);
     }
 
-    private void check(int users) {
+    /** Adds further users, up to a limit, until each rule has applied. */
+    private void check(int users, int usersMax) {
         Auth auth = member.auth();
         auth.userAdd(AuthUserAddRequest.withoutPassword("root")).join();
         auth.userGrantRole("root", "root").join();
         auth.enable().join();
-        for (int i = 0; i < users; i++) {
+        for (int i = 0; i < users || (i < usersMax && tally.occurred().size() < Check.values().length); i++) {
             String user = "u" + i;
             String about = "seed " + SEED + ", " + addUser(user);
             long first = refill();
@@ -194,7 +206,7 @@ class PermissionModelTest {
         } catch (CompletionException e) {
             if (e.getCause() instanceof KeyException known) {
                 checkText(user, known.reason(), request);
-                if (known.error() == KeyError.COMPARE_FAILED) {
+                if (tally.applies(Check.FAILED_COMPARISON, known.error() == KeyError.COMPARE_FAILED)) {
                     checkReadable(user, path, request);
                 }
             } else {
@@ -224,6 +236,7 @@ class PermissionModelTest {
     private void checkShown(String user, KeyEvent event, String request) {
         Node before = event.prevNode();
         if (before != null && !before.directory() && (before.value() != null || before.modifiedIndex() != 0)) {
+            tally.count(Check.PREVIOUS_NODE);
             checkReadable(user, before.key(), request);
         }
         checkShown(user, event.node(), event.action() == Action.GET, request);
@@ -266,6 +279,7 @@ class PermissionModelTest {
                     KeyEvent event;
                     do {
                         event = watch.next().join();
+                        tally.count(Check.WATCH_EVENT);
                         checkShown(user, event, about + ": watch of " + path);
                         checkShown(user, event.node(), true, about + ": watch of " + path);
                     } while (event.index() < end);
@@ -284,6 +298,7 @@ class PermissionModelTest {
         for (long lease : member.leases().leases().join().ids()) {
             member.leases().revoke(lease).handle((done, gone) -> true).join();
         }
+        tally.countIf(Check.EXPIRY, !before.equals(stored()));
         checkChanges(user, before, about + ": expiry");
     }
 }
