@@ -130,6 +130,9 @@ public final class Receipt {
                                 new Outcome(done.succeeded(), response.header().revision(), value, done.responses()));
                     }
                     KeyValue found = firstRange(response.responses()).get(0);
+                    if (found.lease() == lease && lease != 0) {
+                        writes.incrementAndGet(); // the writer may be a copy that a proxy has sent
+                    }
                     return stopLateAttempts(found).thenApply(stopped -> decoder.apply(found));
                 });
     }

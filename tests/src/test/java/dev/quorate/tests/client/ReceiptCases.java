@@ -104,6 +104,14 @@ abstract class ReceiptCases extends QuorateCases {
     }
 
     @Test
+    void keepsItsReceiptIfAProxyRepeatsTheRequest() {
+        faults.add(send -> send.get().thenCompose(lost -> send.get()));
+        long revision = toggle(faulty).revision();
+        assertThat(toggle(direct).revision()).isEqualTo(revision);
+        assertThat(direct.get("receipt").map(Entry::revision)).contains(revision);
+    }
+
+    @Test
     void aLateCopyCannotTakeTheOtherBranch() {
         faults.add(this::delay);
         Txn txn = faulty.txn().when(Txn.exists("open")).then(Txn.put("job", "new"));
