@@ -107,7 +107,7 @@ class ConfigDeliveryModelTest {
     }
 
     private boolean isHeld(Write write) {
-        return history.get(write.revision).entrySet().stream()
+        return Objects.requireNonNull(history.get(write.revision)).entrySet().stream()
                 .filter(each -> INVALID.equals(each.getValue()))
                 .map(each -> stored.get(each.getKey()))
                 .anyMatch(last -> last.revision == write.revision || isHeld(last));
