@@ -65,6 +65,7 @@ final class Operator {
         }
         if (!scenario.from.equals("quorate")) {
             tasks.put("upgrade", this::upgrade);
+            pending.add("upgrade"); // comes first, or a short run may never start the current code
         }
     }
 
