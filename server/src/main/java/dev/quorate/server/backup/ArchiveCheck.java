@@ -171,7 +171,10 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
                 chain.isEmpty() ? earlier.index() : chain.get(chain.size() - 1).last();
         End current = known.get();
         if (current != null && current.timeline().equals(backup.timeline()) && current.index() == index) {
-            return new Found(current, found.chain(), 0);
+            // An outvoted leader may have noted another revision, at which a replay by release 0.0.7 would fail.
+            boolean differs = current.mark().index() == backup.index()
+                    && current.mark().revision() != backup.mark().revision();
+            return differs ? found : new Found(current, found.chain(), 0);
         } else if (index >= backup.index()) {
             return found;
         }

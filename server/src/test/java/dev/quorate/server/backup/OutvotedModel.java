@@ -22,6 +22,8 @@ import dev.quorate.server.app.LogReplay;
 import dev.quorate.server.backup.ArchiveLocation.Fault;
 import dev.quorate.server.backup.ArchiveLocation.Stored;
 import dev.quorate.server.backup.ArchiveMember.Cluster;
+import dev.quorate.server.backup.segment.LogMark;
+import dev.quorate.server.backup.segment.SegmentName;
 import dev.quorate.server.backup.state.BackupChoice;
 import dev.quorate.server.backup.state.BackupOrigin;
 import dev.quorate.server.backup.state.KnownSnapshot;
@@ -54,6 +56,7 @@ final class OutvotedModel {
         AVOIDED("a restore prefers the backup of another member"),
         IDLE("an outvoted member writes no backup and deletes nothing"),
         ARCHIVES("an outvoted leader archives the log"),
+        MARKS("the log of a good leader continues with the revision of its backup"),
         KEPT("until a good backup exists, retention only makes room"),
         AT_ONCE("a good leader writes a backup at once"),
         ENDS("after the remedy, the backups are right and nothing is reported");
@@ -182,6 +185,10 @@ final class OutvotedModel {
                 step(!idle);
             }
             require(isRight(bootstrap()) && problems().isEmpty(), Rule.AT_ONCE, problems());
+            if (idle) {
+                pass(3);
+                checkFirstMarks();
+            }
         }
     }
 
@@ -328,6 +335,18 @@ final class OutvotedModel {
                         require(isRight(point), Rule.AVOIDED, backup);
                     }
                 }
+            }
+        }
+    }
+
+    /** Release 0.0.7 knows no markers, so it checks the revision of every mark. */
+    private void checkFirstMarks() throws IOException {
+        BackupCatalog catalog = new BackupCatalog(cluster.leader().location.open());
+        BackupCatalog.Entry backup = catalog.listWithoutLog().get(0);
+        for (SegmentName name : catalog.log(backup.timelineId(), backup.index())) {
+            LogMark mark = catalog.read(name).marks().get(0);
+            if (mark.index() == backup.index()) {
+                require(mark.revision() == backup.mark().revision(), Rule.MARKS, name);
             }
         }
     }
