@@ -131,7 +131,7 @@ public final class SpaceAlarm {
         long compaction = state.store().compactRevision();
         if (!state.compactor().whenDone().isDone()) {
             return false;
-        } else if (compaction > flushCompaction && flush.isDone()) {
+        } else if ((compaction > flushCompaction && flush.isDone()) || flush.isCompletedExceptionally()) {
             flushCompaction = compaction;
             defragmentedSinceRemoval.set(0);
             flush = replication.reads().runMaintenance(() -> {
@@ -139,7 +139,7 @@ public final class SpaceAlarm {
                 return true;
             });
         }
-        return compaction <= flushCompaction && flush.isDone();
+        return compaction <= flushCompaction && flush.isDone() && !flush.isCompletedExceptionally();
     }
 
     /** Called when an entry exceeds the quota. Returns the activation of the alarm, or null if that has to wait. */

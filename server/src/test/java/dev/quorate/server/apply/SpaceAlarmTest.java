@@ -87,6 +87,18 @@ class SpaceAlarmTest {
     }
 
     @Test
+    void aFlushThatAFullPoolHasRejectedIsRepeated() {
+        leadWithRoom();
+        get(test.services().kv().compact(new CompactionRequest(2, true)));
+        test.unflushedBytes = QUOTA_BYTES;
+        test.poolsFull = true;
+        CompletableFuture<Boolean> full = alarm.raiseIfFull(1);
+        test.poolsFull = false;
+
+        assertThat(get(full)).isFalse();
+    }
+
+    @Test
     void aLeaderAdmitsAWriteOnceADefragmentationHasReleasedItsCopy() {
         leadWithRoom();
         CompletableFuture<CompletableFuture<Boolean>> full = new CompletableFuture<>();
