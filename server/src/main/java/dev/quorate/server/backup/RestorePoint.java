@@ -132,7 +132,7 @@ public final class RestorePoint {
                         + (isOutvoted()
                                 ? ", and no other backup leads to this state"
                                 : ", so the log is replayed on " + backup()
-                                        + " instead. To restore its data anyway, delete "
+                                        + " instead. To restore its data anyway, stop the members and delete "
                                         + catalog.store.locate(BackupName.markerOf(backup.name()))));
     }
 
