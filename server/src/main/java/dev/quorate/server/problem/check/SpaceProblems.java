@@ -41,7 +41,7 @@ final class SpaceProblems {
     private final AtomicBoolean estimating = new AtomicBoolean();
     private volatile double liveShare = Double.NaN;
     private volatile double deletedShare = Double.NaN;
-    private volatile List<Long> estimated = List.of(); // revision and size of the store at that time
+    private volatile List<Long> estimated = List.of(); // revision, size and number of keys at that time
     private volatile long nextEstimateNanos;
     private volatile Map<String, String> prefixes = Map.of(); // by problem code
     private List<Problem> last = List.of();
@@ -77,14 +77,16 @@ final class SpaceProblems {
         boolean large = size > StoreSpace.HISTORY_SHARE * quota;
         // Before the first estimate, an engine may have to read all rows to tell their size.
         long used = large && !Double.isNaN(liveShare) ? Math.min(size, engine.sizeInUse()) : size;
-        forgetOutdatedPrefixes(used);
+        long revision = store.revision();
+        long keyCount = store.count(new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY));
+        List<Long> now = List.of(revision, used, keyCount);
+        forgetOutdatedSample(used, keyCount);
         if (large) {
-            estimateIfDue(List.of(store.revision(), used));
+            estimateIfDue(now);
         }
         MemoryShare keys = environment.memory().share(MemoryBudget.Use.KEYS);
         double memory = (double) keys.usedBytes() / keys.limitBytes();
         boolean leased = 2L * state.lessor().size() * Lessor.LEASE_BYTES > keys.usedBytes();
-        long revision = store.revision();
         List<Problem> found = new ArrayList<>(new StoreSpace(
                         size / quota,
                         used / quota,
@@ -93,7 +95,7 @@ final class SpaceProblems {
                         large ? deletedShare : Double.NaN,
                         revision,
                         revision - Math.max(1, store.compactRevision()),
-                        store.count(new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY)))
+                        keyCount)
                 .problems());
         if (!leased && state.keyMemory().problem().isPresent()) {
             found.add(
@@ -102,7 +104,7 @@ final class SpaceProblems {
                             "keys and leases fill their share of the memory, so new keys are refused"));
         }
         if (!found.isEmpty()) {
-            estimateIfDue(List.of(revision, used));
+            estimateIfDue(now);
             found.replaceAll(one -> one.withDetails(prefixes.getOrDefault(one.code(), "")));
         }
         leases(leased ? memory : 0, found);
@@ -134,9 +136,15 @@ final class SpaceProblems {
         }
     }
 
-    /** A sample of a store that has since doubled or halved would name the wrong keys, so the next one is due. */
-    private void forgetOutdatedPrefixes(long used) {
-        if (!estimating.get() && !prefixes.isEmpty() && (used > 2 * estimated.get(1) || 2 * used < estimated.get(1))) {
+    /**
+     * A sample would blame the wrong keys if the store has since doubled or halved, or has lost most of its keys, which
+     * frees no space. So the next one is due.
+     */
+    private void forgetOutdatedSample(long used, long keyCount) {
+        if (estimating.get() || prefixes.isEmpty()) {
+            return;
+        }
+        if (used > 2 * estimated.get(1) || 2 * used < estimated.get(1) || 2 * keyCount < estimated.get(2)) {
             prefixes = Map.of();
             estimated = List.of();
             nextEstimateNanos = environment.clock().monotonicNanos();

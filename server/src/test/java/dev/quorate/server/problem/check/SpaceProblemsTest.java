@@ -13,6 +13,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.server.app.TestMember;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Pools;
@@ -43,15 +44,25 @@ class SpaceProblemsTest {
     };
 
     @Test
-    @SuppressWarnings("NullAway") // the check needs only the clock, one pool and the memory
+    void blamesTheHistoryAsSoonAsTheKeysAreDeleted() {
+        try (TestMember test = member()) {
+            SpaceProblems space = checkOf(test);
+            fill(test, "/old/");
+            detailsOf(space);
+            assertThat(space.problems()).singleElement().matches(ProblemCode.QUOTA_KEYS::is);
+
+            TestMember.get(
+                    test.services().kv().deleteRange(DeleteRangeRequest.of(KeyRange.prefix(Bytes.utf8("/old/")))));
+
+            assertThat(detailsOf(space)).containsExactly("");
+            assertThat(space.problems()).singleElement().matches(ProblemCode.HISTORY_LARGE::is);
+        }
+    }
+
+    @Test
     void namesNoPrefixFromBeforeTheStoreWasEmptiedAndFilledAgain() {
-        Pools pools = new Pools(null, null, null, estimates::add, null);
-        Environment environment =
-                new Environment(clock, Metrics.NONE, null, pools, null, null, null, null, MemoryBudget.ofJvm(), null);
-        try (TestMember test = new TestMember(
-                config -> config.withService(service -> service.withQuotaBytes(QUOTA_BYTES)), voter(1))) {
-            test.log.lead(1);
-            SpaceProblems space = new SpaceProblems(test.member.state(), () -> "", environment, () -> 1L << 40, 0);
+        try (TestMember test = member()) {
+            SpaceProblems space = checkOf(test);
             fill(test, "/old/");
             assertThat(detailsOf(space)).containsExactly("");
             assertThat(detailsOf(space)).containsExactly("\"/old/\" has about 100 % of the bytes");
@@ -66,6 +77,21 @@ class SpaceProblemsTest {
             assertThat(detailsOf(space)).containsExactly("");
             assertThat(detailsOf(space)).containsExactly("\"/new/\" has about 100 % of the bytes");
         }
+    }
+
+    private static TestMember member() {
+        TestMember test =
+                new TestMember(config -> config.withService(service -> service.withQuotaBytes(QUOTA_BYTES)), voter(1));
+        test.log.lead(1);
+        return test;
+    }
+
+    @SuppressWarnings("NullAway") // the check needs only the clock, one pool and the memory
+    private SpaceProblems checkOf(TestMember test) {
+        Pools pools = new Pools(null, null, null, estimates::add, null);
+        Environment environment =
+                new Environment(clock, Metrics.NONE, null, pools, null, null, null, null, MemoryBudget.ofJvm(), null);
+        return new SpaceProblems(test.member.state(), () -> "", environment, () -> 1L << 40, 0);
     }
 
     private static void fill(TestMember test, String prefix) {
