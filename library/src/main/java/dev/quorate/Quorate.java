@@ -202,6 +202,9 @@ public interface Quorate extends AutoCloseable {
      * receipt, and that the timeout starts again after each run of the function. The receipt contains a copy of the new
      * value. So the value counts twice towards the request size, and users who may read the receipt can see it.
      *
+     * <p>If the function throws after it has already returned a value for a missing key, that value may still be
+     * stored, together with the receipt. This needs a delayed request that arrives when the key is missing again.
+     *
      * @param receipt a key that identifies this one change, such as {@code "receipts/" + requestId}
      * @param receiptTtl the TTL of the receipt, not of the updated key; must be longer than all retries
      */
