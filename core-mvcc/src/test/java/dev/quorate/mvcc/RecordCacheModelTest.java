@@ -20,6 +20,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +52,7 @@ class RecordCacheModelTest {
 
     @ParameterizedTest
     @ValueSource(ints = {512 << 10, 8 << 20})
+    @Tag("slow")
     void agreesUnderUpdatesDeletionsCompactionsAndReceivedSnapshots(int bytes) {
         MemoryShare share = new MemoryShare(2L * bytes);
         cached.store.cacheRecords(share, bytes);

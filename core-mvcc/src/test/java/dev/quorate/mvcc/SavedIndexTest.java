@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SavedIndexTest {
@@ -147,6 +148,7 @@ class SavedIndexTest {
 
     /** The checksum is made to match, so that the changes reach the parser. */
     @Test
+    @Tag("slow")
     void survivesMutations() throws IOException {
         put(3, Bytes.EMPTY);
         apply(writer -> writer.compact(new CompactionRequest(4, false)));

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many callers of one lock, in virtual time. The TTL is 10 s. */
@@ -51,6 +52,7 @@ class LockQueuesTest {
     }
 
     @Test
+    @Tag("slow")
     void aHandoverCostsTheSameForAnyNumberOfWaiters() {
         List<Waiter> waiters = lock(here, 1000);
         assertThat(store.keys).hasSize(2);

@@ -121,6 +121,7 @@ class ConfigDeliveryModelTest {
     }
 
     @Test
+    @Tag("slow")
     void validPropertiesEndEqualHoweverTheyWereDelivered(CapturedOutput output) throws InterruptedException {
         long heldBack = 0;
         for (int step = 0; step < 60 || heldBack == 0; step++) {

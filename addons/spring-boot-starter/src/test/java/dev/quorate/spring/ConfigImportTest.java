@@ -369,6 +369,7 @@ class ConfigImportTest {
     }
 
     @Test
+    @Tag("slow")
     void needsAnAnswerUnlessTheImportIsOptional(CapturedOutput output) throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String at = "quorate.url=http://127.0.0.1:" + silent.getLocalPort();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.mutation.Mutations;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ class ComparisonsTest {
     }
 
     @Test
+    @Tag("slow")
     void throwsOnlyItsOwnExceptionForMutationsAndLongInputs() {
         Mutations mutations =
                 new Mutations(IllegalArgumentException.class, line -> Comparisons.parse(line, id -> false));

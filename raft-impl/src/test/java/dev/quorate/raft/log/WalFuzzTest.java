@@ -55,6 +55,7 @@ class WalFuzzTest {
 
     /** A damaged length can reach the zeroes that pad the batch, and no CRC covers the type of a record. */
     @Test
+    @Tag("slow")
     void takesNoFlippedBitInTheLastBatchForATornWrite() throws IOException {
         List<Entry> entries = List.of(
                 new Entry(2, 1, EntryType.NORMAL, Bytes.EMPTY),

@@ -26,6 +26,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -109,6 +110,7 @@ class WalHistoryTest {
     }
 
     @Test
+    @Tag("slow")
     void returnsEachKeptEntryAndNoReplacedOne() {
         int served = 0;
         for (int step = 0; step < 1500; step++) {

@@ -21,6 +21,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -118,6 +119,7 @@ class AuditLogTest {
     }
 
     @Test
+    @Tag("slow")
     void dropsAndCountsLinesWhenTooManyArePending() throws IOException {
         Bytes key = Bytes.utf8("k".repeat(1024));
         long lines = AuditLog.PENDING_BYTES_MAX / key.length();

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -208,6 +209,7 @@ class WriteComparisonModelTest {
     }
 
     @Test
+    @Tag("slow")
     void membersThatWriteTheSameReportNothing() {
         for (int round = 0; round < 100; round++) {
             found(round, round % 2 == 0);
@@ -220,6 +222,7 @@ class WriteComparisonModelTest {
     }
 
     @Test
+    @Tag("slow")
     void aWrongWriteIsReportedAcrossRestartsUntilItsMemberIsReplaced() {
         for (int round = 0; round < 100; round++) {
             found(round, false);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.waiting.Conditions;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ class LeaseRestartTest {
     }
 
     @Test
+    @Tag("slow")
     void continuesFromTheCloseAndCanBeRenewed() {
         long id;
         try (EmbeddedMember member = EmbeddedMember.on(directory).start()) {

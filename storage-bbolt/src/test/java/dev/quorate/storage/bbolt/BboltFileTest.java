@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +62,7 @@ class BboltFileTest {
     }
 
     @Test
+    @Tag("slow")
     void opensOrRefusesMutatedStores() {
         new Mutations(StorageException.class, input -> openAndRead(withHeads(valid, Mutations.bytes(input))))
                 .checkMutationsOf(validHeads);

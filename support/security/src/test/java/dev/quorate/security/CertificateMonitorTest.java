@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.event.EventRecordingLogger;
@@ -197,6 +198,7 @@ class CertificateMonitorTest {
 
     /** A problem is shown exactly while a file is unusable or the member would refuse itself, and is logged once. */
     @Test
+    @Tag("slow")
     void showsTheProblemsOfRandomFiles() throws IOException {
         long seed = TestSeed.VALUE;
         Random random = new Random(seed);
@@ -295,6 +297,7 @@ class CertificateMonitorTest {
     }
 
     @Test
+    @Tag("slow")
     void countsOnlyTheOwnIssuerOfALargeBundle() throws IOException {
         start();
         for (int i = 1; i < 10; i++) {

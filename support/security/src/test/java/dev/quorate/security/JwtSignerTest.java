@@ -171,6 +171,7 @@ class JwtSignerTest {
     }
 
     @Test
+    @Tag("slow")
     void remembersTokensUpToATotalLength() throws Exception {
         TokenSigner signer = shared();
         String token = signer.sign(ALICE, NOW);

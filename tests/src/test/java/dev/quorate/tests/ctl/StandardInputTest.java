@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,6 +28,7 @@ class StandardInputTest {
     }
 
     @Test
+    @Tag("slow")
     void readsPasswordsWithAnyLineEnd() {
         ctl.run("user add root --interactive=false", "tulip");
         ctl.run("user grant-role root root", "");

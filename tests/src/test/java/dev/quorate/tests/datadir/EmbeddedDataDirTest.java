@@ -11,6 +11,7 @@ import dev.quorate.tests.harness.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ class EmbeddedDataDirTest {
     }
 
     @Test
+    @Tag("slow")
     void startsInMemoryBesideTheDirectoryOfAServer() throws IOException, InterruptedException {
         Program program = Program.run(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,7 @@ class InterruptedRecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void leavesTheOldOrTheNewHistoryWithTheWholeLog() throws IOException {
         SurvivorLog old = createOldLog();
         Interruptions.Step recover = data -> {

@@ -17,6 +17,7 @@ import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class HttpStallTest {
     @Test
+    @Tag("slow")
     void registersTheHttpEventLoopForStallDetection() throws IOException {
         Map<String, Executor> workers = new ConcurrentHashMap<>();
         ListenerSettings settings =

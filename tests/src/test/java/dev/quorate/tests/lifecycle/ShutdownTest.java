@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +35,7 @@ class ShutdownTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void failsPendingRequestsAsUnavailable(boolean reading) throws IOException {
         String cluster = "a=http://127.0.0.1:" + FreePort.next() + ",b=http://127.0.0.1:" + FreePort.next();
         EmbeddedMember member = launch("a", cluster);

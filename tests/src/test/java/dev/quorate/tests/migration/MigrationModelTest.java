@@ -152,6 +152,7 @@ class MigrationModelTest {
     }
 
     @Test
+    @Tag("slow")
     void anInterruptedMigrationStartsWithAllDataOrIsRunAgain() throws IOException {
         V2History history = V2History.random(random, ALL, false).plus(set("/last", "v"));
         Map<String, String> expected =
@@ -179,6 +180,7 @@ class MigrationModelTest {
 
     /** The deposed leader has more entries, but not the last acknowledged ones. */
     @Test
+    @Tag("slow")
     void aMemberWithWritesThatTheClusterNeverAcceptedFailsWithTheRemedy() throws IOException {
         V2History common = V2History.of(set("/a", "1"), put("k", "1"));
         V2History accepted = common.plus(put("late", "1"));

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ class LongNamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"bbolt", "h2", "rocksdb"})
+    @Tag("slow")
     void refusesALongNameBeforeTheProposal(String storage) {
         Bytes longKey = Bytes.utf8("k".repeat(1 << 20)); // a key of a client is part of a value
         try (EmbeddedMember member = EmbeddedMember.on(work).storage(storage).start()) {

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ class OfflineCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void downgradesTheStorageVersion() {
         assertThat(run("etcdutl migrate --data-dir DIR --target-version 3.6")).startsWith("0 updated");
         assertThat(storageVersion()).isEqualTo("3.6.0");

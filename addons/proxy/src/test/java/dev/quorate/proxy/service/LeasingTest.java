@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -183,6 +184,7 @@ class LeasingTest {
 
     /** A response from memory arrives at once, so it must equal the stored value at that moment. */
     @Test
+    @Tag("slow")
     void neverAnswersWithAnOldValueUnderFaults() {
         int hits = 0;
         List<CompletableFuture<?>> writes = new ArrayList<>();

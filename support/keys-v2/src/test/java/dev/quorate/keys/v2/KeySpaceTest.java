@@ -153,6 +153,7 @@ class KeySpaceTest {
     }
 
     @Test
+    @Tag("slow")
     void listsOneLevelWithoutReadingAllBelow() {
         for (int i = 0; i < 1200; i++) {
             put("/a/many/" + i, "");
