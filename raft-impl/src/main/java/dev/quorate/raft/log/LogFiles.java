@@ -39,6 +39,11 @@ public interface LogFiles {
      */
     LogFile create(String name, long size) throws IOException;
 
+    /** Like {@link #create}, but leaves a hole in place of the zeroes where that is safe. A hole reserves no space. */
+    default LogFile createSparse(String name, long size) throws IOException {
+        return create(name, size);
+    }
+
     /**
      * Opens a file for writing and locks it against other processes.
      *
@@ -117,6 +122,11 @@ public interface LogFiles {
          * @throws IOException if the write fails; the content of the range is then undefined
          */
         void write(long position, ByteBuffer data) throws IOException;
+
+        /** Returns whether the file was created with a hole. Unknown, and thus false, after {@link LogFiles#open}. */
+        default boolean isSparse() {
+            return false;
+        }
 
         @Override
         void close() throws IOException;

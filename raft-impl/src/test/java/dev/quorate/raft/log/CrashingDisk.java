@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
@@ -14,7 +15,7 @@ import java.util.TreeMap;
  * interrupted write has reached the disk completely, partially in some of its sectors, or not at all. Completed writes
  * are durable, and deleted files may reappear. After a kill, the next process reads the part that was written of the
  * interrupted write, but this part is not durable. If {@code honest} is false, writes return before they are durable,
- * as if fsync was missing.
+ * as if fsync was missing. On a full disk, a write ends at a hole.
  */
 final class CrashingDisk implements LogFiles {
     private static final int SECTOR = 512;
@@ -22,6 +23,7 @@ final class CrashingDisk implements LogFiles {
     private static final class File {
         private byte[] durable = new byte[0];
         private byte[] seen = new byte[0];
+        private final BitSet holes = new BitSet(); // by sector
     }
 
     /** Thrown by the write that a power loss or a kill interrupts. */
@@ -37,6 +39,11 @@ final class CrashingDisk implements LogFiles {
     private boolean killed;
     private int refusals;
     private int openFiles;
+    private int freeSectors = Integer.MAX_VALUE; // for holes
+    private int allocatingWrites;
+    private int crashesInHoles;
+    private int refusedWrites;
+    private long writtenBytes;
 
     CrashingDisk(Random random, boolean honest) {
         this.random = random;
@@ -60,6 +67,30 @@ final class CrashingDisk implements LogFiles {
         refusals = count;
     }
 
+    /** Lets writes fill only so many more bytes of holes. */
+    synchronized void limitHoles(int bytes) {
+        freeSectors = bytes / SECTOR;
+    }
+
+    /** Returns the number of writes that have reached a hole. */
+    synchronized int allocatingWrites() {
+        return allocatingWrites;
+    }
+
+    synchronized int crashesInHoles() {
+        return crashesInHoles;
+    }
+
+    /** Returns the number of writes during which the disk became full. */
+    synchronized int refusedWrites() {
+        return refusedWrites;
+    }
+
+    /** Returns the bytes of all writes and of the zeroes of new files. */
+    synchronized long writtenBytes() {
+        return writtenBytes;
+    }
+
     /** Returns the number of open files. */
     synchronized int openFiles() {
         return openFiles;
@@ -71,6 +102,7 @@ final class CrashingDisk implements LogFiles {
      */
     synchronized void restore() {
         writesLeft = Integer.MAX_VALUE;
+        freeSectors = Integer.MAX_VALUE;
         if (killed) {
             return;
         }
@@ -123,6 +155,18 @@ final class CrashingDisk implements LogFiles {
 
     @Override
     public synchronized LogFile create(String name, long size) throws IOException {
+        writtenBytes += size;
+        return new OpenFile(newFile(name, size), false);
+    }
+
+    @Override
+    public synchronized LogFile createSparse(String name, long size) throws IOException {
+        File file = newFile(name, size);
+        file.holes.set(0, (int) size / SECTOR);
+        return new OpenFile(file, true);
+    }
+
+    private File newFile(String name, long size) throws IOException {
         if (refusals > 0) {
             refusals--;
             throw new IOException("No space left on device");
@@ -131,12 +175,12 @@ final class CrashingDisk implements LogFiles {
         file.seen = new byte[(int) size];
         file.durable = new byte[(int) size];
         files.put(name, file);
-        return new OpenFile(file);
+        return file;
     }
 
     @Override
     public synchronized LogFile open(String name) throws IOException {
-        return new OpenFile(file(name));
+        return new OpenFile(file(name), false);
     }
 
     @Override
@@ -194,11 +238,30 @@ final class CrashingDisk implements LogFiles {
 
     private final class OpenFile implements LogFile {
         private final File file;
+        private final boolean sparse;
         private boolean open = true;
 
-        OpenFile(File file) {
+        OpenFile(File file, boolean sparse) {
+            this.sparse = sparse;
             this.file = file;
             openFiles++;
+        }
+
+        @Override
+        public boolean isSparse() {
+            return sparse;
+        }
+
+        /** Fills the holes in a range, and returns the length of the part that had room. */
+        private int allocate(int from, int length) {
+            for (int done = 0; done < length; done += SECTOR) {
+                int sector = (from + done) / SECTOR;
+                if (file.holes.get(sector) && --freeSectors < 0) {
+                    return done;
+                }
+                file.holes.clear(sector);
+            }
+            return length;
         }
 
         @Override
@@ -212,12 +275,22 @@ final class CrashingDisk implements LogFiles {
                     }
                 }
                 boolean ends = --writesLeft <= 0;
-                int written = ends && killed ? random.nextInt(length / SECTOR + 1) * SECTOR : length;
+                boolean inHole =
+                        !file.holes.get(from / SECTOR, (from + length) / SECTOR).isEmpty();
+                int written = allocate(from, ends && killed ? random.nextInt(length / SECTOR + 1) * SECTOR : length);
+                allocatingWrites += inHole ? 1 : 0;
+                writtenBytes += written;
                 file.seen = Arrays.copyOf(file.seen, Math.max(file.seen.length, from + length));
                 data.get(file.seen, from, written);
                 if (ends) {
                     mix(file, from, from + written);
+                    crashesInHoles += inHole ? 1 : 0;
                     throw new PowerLoss();
+                }
+                if (written < length) {
+                    mix(file, from, from + written);
+                    refusedWrites++;
+                    throw new IOException("No space left on device");
                 }
                 if (honest) { // like DSYNC, which does not flush the writes of an earlier process
                     file.durable = Arrays.copyOf(file.durable, Math.max(file.durable.length, from + length));

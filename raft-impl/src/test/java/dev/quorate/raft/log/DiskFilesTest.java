@@ -63,6 +63,15 @@ class DiskFilesTest {
     }
 
     @Test
+    void leavesNoHoleWithoutDirectIo() throws IOException {
+        DiskFiles files = new DiskFiles(folder, true, "Mac OS X", FileChannel::open);
+        files.create("a", SIZE).close();
+        try (LogFile file = files.createSparse("b", SIZE)) {
+            assertThat(file.isSparse()).isFalse();
+        }
+    }
+
+    @Test
     void rejectsASecondWriterOfAFile() throws IOException {
         DiskFiles files = new DiskFiles(folder, true);
         try (LogFile file = files.create("a", SIZE)) {

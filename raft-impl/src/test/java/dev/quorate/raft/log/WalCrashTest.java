@@ -22,12 +22,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the log with power losses and killed processes. Data that was acknowledged, or read by a later process, must
- * survive, whatever happens to the interrupted write.
+ * Tests the log with power losses, killed processes and full disks. Data that was acknowledged, or read by a later
+ * process, must survive, whatever happens to the interrupted write.
  */
 class WalCrashTest {
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final int CRASHES = Integer.getInteger("quorate.crashes", 1000);
+
+    private int crashesInHoles;
+    private int refusedWrites;
 
     @Test
     void keepsAcknowledgedWritesWithOneSeed() {
@@ -42,6 +45,8 @@ class WalCrashTest {
             crashes += run(seed, true);
         }
         assertThat(crashes).isGreaterThanOrEqualTo(CRASHES);
+        assertThat(crashesInHoles).as("crashes in a sparse file").isGreaterThan(CRASHES / 20);
+        assertThat(refusedWrites).as("writes that filled the disk").isGreaterThan(CRASHES / 50);
     }
 
     @Test
@@ -106,7 +111,7 @@ class WalCrashTest {
     private static final ConfState VOTERS = ConfState.of(List.of(1L), List.of());
 
     /** Writes one log with several crashes. Returns the number of crashes. */
-    private static int run(long seed, boolean honest) {
+    private int run(long seed, boolean honest) {
         Random random = new Random(seed);
         CrashingDisk disk = new CrashingDisk(random, honest);
         CrashingDisk snapshots = new CrashingDisk(random, true);
@@ -173,7 +178,13 @@ class WalCrashTest {
             wal = Wal.open(options(), disk, snapshots, found);
         }
         wal.close();
+        count(disk);
         return crashes;
+    }
+
+    private void count(CrashingDisk disk) {
+        crashesInHoles += disk.crashesInHoles();
+        refusedWrites += disk.refusedWrites();
     }
 
     /** Returns the contents after a crash during the write of a batch. */
@@ -185,6 +196,9 @@ class WalCrashTest {
 
     private static void plan(Random random, CrashingDisk disk) {
         int writes = 1 + random.nextInt(25);
+        if (random.nextInt(3) == 0) {
+            disk.limitHoles(random.nextInt(SEGMENT_BYTES));
+        }
         if (random.nextInt(3) == 0) {
             disk.killAtWrite(writes);
         } else {
@@ -217,8 +231,10 @@ class WalCrashTest {
     private static List<Entry> batch(Random random, int lastIndex, int term) {
         List<Entry> entries = new ArrayList<>();
         int count = 1 + random.nextInt(6);
+        boolean large = term % 3 != 0 && random.nextBoolean(); // leads to sparse files, also with small writes in them
         for (int i = 1; i <= count; i++) {
-            byte[] data = new byte[random.nextInt(10) == 0 ? random.nextInt(9000) : random.nextInt(300)];
+            byte[] data = new byte
+                    [large || random.nextInt(10) == 0 ? random.nextInt(large ? 24_000 : 9000) : random.nextInt(300)];
             if (random.nextInt(4) != 0) {
                 random.nextBytes(data); // otherwise zeroes, which look like a torn sector
             }

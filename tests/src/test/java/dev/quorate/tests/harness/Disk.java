@@ -16,15 +16,21 @@ import org.jspecify.annotations.Nullable;
  * permits none, a limit on the size of files stands for the full disk.
  */
 public final class Disk implements AutoCloseable {
-    private static final String SIZE = "1g";
     private static final String FILE_LIMIT = "--fsize=" + (1 << 20); // leaves room for the output of the member
 
     private final Path data;
+    private final String capacity;
     private final List<String> enter = new ArrayList<>();
     private @Nullable Process namespace;
     private boolean full;
 
     public Disk(Path data) throws IOException {
+        this(data, 1);
+    }
+
+    /** Creates a disk of any size. Only its content takes memory. */
+    public Disk(Path data, int gibibytes) throws IOException {
+        this.capacity = gibibytes + "g";
         this.data = Files.createDirectories(data);
         if (!mount("-m")) {
             mount("-Urm");
@@ -33,7 +39,7 @@ public final class Disk implements AutoCloseable {
 
     /** The namespace ends with the standard input of its process, and thus also with a killed test. */
     private boolean mount(String namespaces) throws IOException {
-        String script = "mount -t tmpfs -o size=" + SIZE + ",mode=700 tmpfs \"$0\" && echo && exec cat";
+        String script = "mount -t tmpfs -o size=" + capacity + ",mode=700 tmpfs \"$0\" && echo && exec cat";
         Process holder = new ProcessBuilder("unshare", namespaces, "sh", "-c", script, data.toString())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
@@ -89,7 +95,7 @@ public final class Disk implements AutoCloseable {
     public void free() throws IOException, InterruptedException {
         full = false;
         if (isMounted()) {
-            assertSucceeded(resize(SIZE));
+            assertSucceeded(resize(capacity));
         }
     }
 
