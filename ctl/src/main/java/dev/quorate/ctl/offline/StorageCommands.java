@@ -31,6 +31,7 @@ final class StorageCommands {
                         new Command("convert [data-dir]", "Changes the storage engine of a data directory")
                                 .description("""
                                     Changes the storage engine of a Quorate or etcd data directory.
+                                    With --to=rocksdb, also gives a rocksdb store of release 0.0.7 or earlier the new layout.
 
                                     If the command is interrupted, the member starts with either the old or the new store.
                                     If the directory holds two stores, the newer one is converted and the other is renamed.\

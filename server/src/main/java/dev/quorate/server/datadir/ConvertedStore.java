@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.apiguardian.api.API;
 
 /**
- * New store of a member that replaces its old one, whose engine differs.
+ * New store of a member that replaces its old one, whose engine or layout differs.
  *
  * <pre>
  * DATA/member/discard-NAME          empty file: the store of the engine NAME does not count, and is to be deleted
@@ -53,7 +53,7 @@ public final class ConvertedStore {
                 filled.add(engine);
             }
         }
-        return filled.isEmpty() ? all.stream().limit(1).toList() : filled;
+        return filled.isEmpty() && !all.isEmpty() ? List.of(StoreFolders.forNew(member, all.get(0))) : filled;
     }
 
     /** Returns the directory in which the store of an engine is now. Changes nothing. */

@@ -337,7 +337,7 @@ public final class DataDir implements AutoCloseable {
 
     /** Returns the directory of one of the {@link #storedEngines}, even if there are several. */
     public Path storeOf(String engine) {
-        return ConvertedStore.folder(member, engine);
+        return ConvertedStore.folder(member, StoreFolders.among(storedEngines(data), engine));
     }
 
     /**
@@ -355,10 +355,13 @@ public final class DataDir implements AutoCloseable {
      * @return name of the engine, {@code bbolt} for a directory of etcd; empty if there is no store
      */
     public static Optional<String> storedEngine(Path data) {
-        return storedEngines(data).stream().findFirst();
+        return storedEngines(data).stream().findFirst().map(StoreFolders::engineOf);
     }
 
-    /** Returns the engines that have a store. There are two if etcd was started on the directory of another engine. */
+    /**
+     * Returns the {@linkplain StoreFolders names of the stores}. There are two if etcd was started on the directory of
+     * another engine.
+     */
     public static List<String> storedEngines(Path data) {
         Path member = member(data);
         try {
@@ -375,8 +378,9 @@ public final class DataDir implements AutoCloseable {
      * @throws BootException if the engine is not known
      */
     public static long appliedIndex(Path data, String engine) {
-        Path folder = ConvertedStore.folder(member(data), engine);
-        try (StorageEngine store = StorageEngines.named(engine).openReadOnly(folder, Buckets.ALL)) {
+        Path folder = ConvertedStore.folder(member(data), StoreFolders.among(storedEngines(data), engine));
+        try (StorageEngine store =
+                StorageEngines.named(StoreFolders.engineOf(engine)).openReadOnly(folder, Buckets.ALL)) {
             return StoreReplacement.storedIndex(store);
         }
     }
@@ -395,18 +399,19 @@ public final class DataDir implements AutoCloseable {
                     + ". Run " + convert + "ENGINE\" with the engine to continue with, bbolt for etcd. That takes the"
                     + " data of the newest store, and keeps the other one under a new name");
         }
-        if (!stored.isEmpty() && !stored.contains(engine)) {
-            throw new BootException("data dir " + data + " holds a store of " + stored.get(0) + ", not of " + engine
-                    + ": start with --storage=" + stored.get(0) + " (in a program: select no engine), or run " + convert
+        String current = stored.isEmpty() ? engine : StoreFolders.engineOf(stored.get(0));
+        if (!current.equals(engine)) {
+            throw new BootException("data dir " + data + " holds a store of " + current + ", not of " + engine
+                    + ": start with --storage=" + current + " (in a program: select no engine), or run " + convert
                     + engine + "\"");
         }
     }
 
     private static String describe(Path data, String engine) {
         try {
-            return engine + " with applied index " + appliedIndex(data, engine);
+            return StoreFolders.engineOf(engine) + " with applied index " + appliedIndex(data, engine);
         } catch (StorageException | BootException e) {
-            return engine + " (" + FailureText.of(e) + ")";
+            return StoreFolders.engineOf(engine) + " (" + FailureText.of(e) + ")";
         }
     }
 
@@ -482,6 +487,15 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
+    /** Returns the name of the store that a conversion to an engine yields. */
+    public String newStoreName(String engine) {
+        try {
+            return StoreFolders.forNew(member, engine);
+        } catch (IOException e) {
+            throw new BootException("cannot list " + member + ": " + FailureText.of(e), e);
+        }
+    }
+
     /** Returns an empty directory for a store that will replace the one of another engine. */
     public Path newStore(String engine) {
         try {
@@ -534,9 +548,9 @@ public final class DataDir implements AutoCloseable {
 
     /** Returns whether a data directory has a store. An empty directory, such as a new mount, is none. */
     public static boolean holdsStore(Path data) {
-        String engine = storedEngine(data).orElse(null);
+        List<String> stores = storedEngines(data);
         try {
-            return engine != null && !StoreFolders.isEmpty(member(data), engine);
+            return !stores.isEmpty() && !StoreFolders.isEmpty(member(data), stores.get(0));
         } catch (IOException e) {
             throw new BootException("cannot list " + member(data) + ": " + FailureText.of(e), e);
         }

@@ -46,7 +46,8 @@ public final class MemberCheck {
             throw new StorageException(member + (names.isEmpty() ? " has no store" : " has the stores " + names), null);
         }
         Path folder = ConvertedStore.folder(member, names.get(0));
-        try (StorageEngine store = engines.apply(names.get(0)).openReadOnly(folder, Buckets.ALL)) {
+        try (StorageEngine store =
+                engines.apply(StoreFolders.engineOf(names.get(0))).openReadOnly(folder, Buckets.ALL)) {
             for (Bucket bucket : Buckets.ALL) {
                 try (Cursor rows = store.scan(bucket, Bytes.EMPTY, null, false)) {
                     while (rows.next()) {

@@ -18,6 +18,10 @@ import org.apiguardian.api.API;
  * DATA/member/snap/db       the store of the engine bbolt, as in etcd
  * DATA/member/store-NAME/   the store of another engine
  * </pre>
+ *
+ * <p>A store has the name of its engine, except that {@code rocksdb} with two column families is {@code rocksdb2}.
+ * Release 0.0.7 cannot read that layout, and refuses it as an unknown engine. This class and {@link ConvertedStore}
+ * likewise treat the two layouts as two engines.
  */
 @API(status = API.Status.INTERNAL)
 public final class StoreFolders {
@@ -26,10 +30,32 @@ public final class StoreFolders {
 
     static final String DATABASE = "db";
 
+    private static final String ROCKSDB = "rocksdb";
+    private static final String ROCKSDB2 = "rocksdb2";
     private static final String PREFIX = "store-";
     private static final String UNUSED_PREFIX = "unused-";
 
     private StoreFolders() {}
+
+    /** Returns the engine that opens a store. */
+    public static String engineOf(String store) {
+        return store.equals(ROCKSDB2) ? ROCKSDB : store;
+    }
+
+    /** Returns the name of an engine's store in its latest layout. */
+    public static String latest(String engine) {
+        return engine.equals(ROCKSDB) ? ROCKSDB2 : engine;
+    }
+
+    /** Returns the name of an engine's store: the one among these stores, or else the {@link #latest}. */
+    public static String among(List<String> stores, String engine) {
+        return stores.contains(engine) ? engine : latest(engine);
+    }
+
+    /** Returns the name for a new store. An empty folder of an earlier layout is used, since it may be a mount. */
+    static String forNew(Path member, String engine) throws IOException {
+        return isEmpty(member, engine) && !Files.exists(store(member, latest(engine))) ? engine : latest(engine);
+    }
 
     /** Returns the directory that an engine is opened on. */
     static Path folder(Path member, String engine) {

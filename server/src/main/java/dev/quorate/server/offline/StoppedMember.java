@@ -19,6 +19,7 @@ import dev.quorate.schema.Command;
 import dev.quorate.schema.Commands;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.StorageEngines;
+import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -43,7 +44,7 @@ public final class StoppedMember implements AutoCloseable {
     private StoppedMember(DataDir dataDir, @Nullable Ownership owner, String engineName, Path folder) {
         this.dataDir = dataDir;
         this.owner = owner;
-        this.provider = StorageEngines.named(engineName);
+        this.provider = StorageEngines.named(StoreFolders.engineOf(engineName));
         this.folder = folder;
         this.engine = owner == null ? provider.openReadOnly(folder, Buckets.ALL) : openChecked();
     }

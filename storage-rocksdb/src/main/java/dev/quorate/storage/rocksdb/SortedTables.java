@@ -12,7 +12,6 @@ import java.util.List;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 
@@ -30,12 +29,12 @@ final class SortedTables {
     }
 
     /** Adds all rows of a cursor to the store in a directory, and returns the length of their keys and values. */
-    long add(RocksDB db, Path directory, Bucket bucket, Cursor rows) throws RocksDBException, IOException {
+    long add(Families families, Path directory, Bucket bucket, Cursor rows) throws RocksDBException, IOException {
         Path file = directory.resolve("loading.tmp");
         boolean more = rows.next();
         while (more) {
             more = write(bucket, rows, file);
-            ingest(db, List.of(file.toString()), true);
+            ingest(families, bucket, List.of(file.toString()), true);
         }
         Files.deleteIfExists(file); // left by a copy
         return rowBytes;
@@ -58,14 +57,14 @@ final class SortedTables {
     }
 
     /** RocksDB moves a table by a hard link, and copies it instead only after some of the errors that refuse links. */
-    static void ingest(RocksDB db, List<String> files, boolean move) throws RocksDBException {
+    static void ingest(Families families, Bucket bucket, List<String> files, boolean move) throws RocksDBException {
         try (IngestExternalFileOptions how = new IngestExternalFileOptions().setMoveFiles(move)) {
-            db.ingestExternalFile(files, how);
+            families.db().ingestExternalFile(families.of(bucket), files, how);
         } catch (RocksDBException e) {
             if (!move) {
                 throw e;
             }
-            ingest(db, files, false); // reports errors that are not about links
+            ingest(families, bucket, files, false); // reports errors that are not about links
         }
     }
 

@@ -12,20 +12,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /**
  * Checks the files of a store before RocksDB opens it. RocksDB would create a new store if {@code CURRENT} is missing,
  * and might never finish reading a damaged {@code MANIFEST}.
  */
 final class StoreFiles {
+    /** Release 0.0.7 opens this folder of a member, and would not see the rows of a second column family. */
+    private static final String ONE_FAMILY_FOLDER = "store-rocksdb";
+
     private StoreFiles() {}
 
-    static void check(Path directory, boolean readOnly) {
+    /** Checks the files, and returns whether to open two {@link Families}. A store with tables keeps its layout. */
+    static boolean check(Path directory, Options options, boolean readOnly) throws RocksDBException {
         try (Stream<Path> files = Files.list(directory)) {
             List<String> names =
                     files.map(file -> file.getFileName().toString()).toList();
             boolean manifest = names.stream().anyMatch(name -> name.startsWith("MANIFEST-"));
             boolean rows = names.stream().anyMatch(name -> name.endsWith(".sst"));
+            // A crash can also leave a new store that has its first family only.
+            boolean addsFamily = !readOnly && !rows && !directory.endsWith(ONE_FAMILY_FOLDER);
             if (!names.contains("CURRENT")) {
                 if (rows) {
                     throw new StorageException(
@@ -35,15 +44,38 @@ final class StoreFiles {
                     throw new StorageException("cannot open the store in " + directory + ": it does not exist", null);
                 }
                 protect(directory);
-                return;
+                return addsFamily;
             }
             if (!manifest) {
                 throw new StorageException(
                         "cannot open the store in " + directory + ": it has a file CURRENT, but no MANIFEST", null);
             }
             checkManifest(directory);
+            int families =
+                    RocksDB.listColumnFamilies(options, directory.toString()).size();
+            if (families == 0) { // the call does not report its errors
+                RocksDB.openReadOnly(options, directory.toString()).close();
+                throw new StorageException("cannot list the column families of the store in " + directory, null);
+            }
+            if (families == 1 && rows) {
+                requireNoLostFamily(directory, names);
+            }
+            return families > 1 || addsFamily;
         } catch (IOException e) {
             throw new StorageException("cannot read the folder " + directory, e);
+        }
+    }
+
+    /** RocksDB lists a family in its options file only after the manifest has it, so no crash explains a difference. */
+    private static void requireNoLostFamily(Path directory, List<String> names) throws IOException {
+        String section = "[CFOptions \"" + RocksOptions.SECOND_FAMILY + "\"]";
+        for (String name : names) {
+            if (name.startsWith("OPTIONS-")
+                    && Files.readString(directory.resolve(name), StandardCharsets.ISO_8859_1)
+                            .contains(section)) {
+                throw new StorageException(
+                        "cannot open the store in " + directory + ": its MANIFEST is truncated", null);
+            }
         }
     }
 

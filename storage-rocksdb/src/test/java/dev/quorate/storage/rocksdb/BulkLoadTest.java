@@ -8,6 +8,8 @@ import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.api.storage.WriteBatch;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -62,7 +64,8 @@ class BulkLoadTest {
     }
 
     @Test
-    void writesTablesThatDoNotOverlap(@TempDir Path folder) throws RocksDBException {
+    void writesTablesThatDoNotOverlap(@TempDir Path member) throws IOException, RocksDBException {
+        Path folder = Files.createDirectory(member.resolve(RocksLayoutTest.ONE_FAMILY));
         for (String key : List.of("a", "b")) {
             try (StorageEngine engine = new RocksEngineProvider().open(folder, List.of(ROWS))) {
                 engine.write(new WriteBatch().put(ROWS, Bytes.utf8(key), Bytes.EMPTY), MARK);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * manifest of the first copy is used, because a table is only deleted after the sync of a later one.
  */
 final class RocksPowerLossTest {
-    /** System property: number of power failures. */
+    /** System property: number of power failures for each layout. */
     private static final int LOSSES = Integer.getInteger("quorate.storage.losses", 6);
 
     @TempDir
@@ -50,10 +50,15 @@ final class RocksPowerLossTest {
     }
 
     private void check(long seed) throws IOException, InterruptedException {
-        Path folder = Files.createDirectory(temporary.resolve("seed" + seed));
-        long flushed = lose(folder, new Random(seed));
-        try (StorageEngine engine = open(folder.resolve("left"))) {
-            assertThat(new NumberedBatches(3000).check(engine)).isGreaterThanOrEqualTo(flushed);
+        for (String layout : List.of(RocksLayoutTest.ONE_FAMILY, RocksLayoutTest.TWO_FAMILIES)) {
+            Path folder = Files.createDirectory(temporary.resolve(layout + "-seed" + seed));
+            long flushed = lose(folder, layout, new Random(seed));
+            try (StorageEngine engine = open(folder.resolve("left"))) {
+                assertThat(new NumberedBatches(3000).check(engine))
+                        .as(layout)
+                        .isGreaterThanOrEqualTo(flushed)
+                        .isEqualTo(engine.durableMark());
+            }
         }
     }
 
@@ -62,9 +67,9 @@ final class RocksPowerLossTest {
     }
 
     /** Creates the directory {@code left}. Returns the last batch that was certainly flushed. */
-    private static long lose(Path folder, Random random) throws IOException, InterruptedException {
+    private static long lose(Path folder, String layout, Random random) throws IOException, InterruptedException {
         NumberedBatches batches = new NumberedBatches(3000);
-        Path live = Files.createDirectory(folder.resolve("live"));
+        Path live = Files.createDirectory(folder.resolve(layout));
         Path left = Files.createDirectory(folder.resolve("left"));
         Path later = Files.createDirectory(folder.resolve("later"));
         try (StorageEngine engine = open(live)) {

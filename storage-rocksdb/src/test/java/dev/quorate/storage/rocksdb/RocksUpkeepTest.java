@@ -16,7 +16,9 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.waiting.Conditions;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -69,12 +71,14 @@ final class RocksUpkeepTest {
             try (RocksEngine engine = open()) {
                 for (int i = 0; i < 50; i++) {
                     engine.write(randomBatch(lengths, mark + 3), ++mark);
-                    assertThat(ByteBuffer.wrap(engine.db().get(MARK_KEY)).getLong(Long.BYTES))
+                    assertThat(ByteBuffer.wrap(engine.db().get(engine.families().ofMark(), MARK_KEY))
+                                    .getLong(Long.BYTES))
                             .as("-Dquorate.seed=%d", seed)
                             .isEqualTo(
                                     lengths.values().stream().mapToLong(n -> n).sum());
                 }
-                assertThat(ByteBuffer.wrap(engine.db().get(MARK_KEY)).getLong(2 * Long.BYTES))
+                assertThat(ByteBuffer.wrap(engine.db().get(engine.families().ofMark(), MARK_KEY))
+                                .getLong(2 * Long.BYTES))
                         .as("the next start need not count the rows")
                         .isEqualTo(engine.db().getLatestSequenceNumber());
             }
@@ -122,7 +126,8 @@ final class RocksUpkeepTest {
     }
 
     @Test
-    void countsTheRowsAfterAnOlderVersionHasWritten() throws RocksDBException {
+    void countsTheRowsAfterAnOlderVersionHasWritten() throws IOException, RocksDBException {
+        directory = Files.createDirectory(directory.resolve(RocksLayoutTest.ONE_FAMILY));
         try (RocksEngine engine = open()) {
             append(engine, 0, 499, 6);
             append(engine, 499, 500, 7);
@@ -263,7 +268,7 @@ final class RocksUpkeepTest {
         assertThatThrownBy(defragmentation::get).hasCauseInstanceOf(IllegalStateException.class);
         try (RocksEngine reopened = open()) {
             assertThat(reopened.durableMark()).isEqualTo(2);
-            assertThat(reopened.db().getLiveFilesMetaData()).hasSize(2);
+            assertThat(reopened.db().getLiveFilesMetaData()).hasSize(4);
         }
     }
 

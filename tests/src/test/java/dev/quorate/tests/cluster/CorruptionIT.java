@@ -74,7 +74,7 @@ class CorruptionIT {
         Path data = work.resolve(member.name()).resolve("data").resolve("member");
         boolean bbolt = Files.exists(data.resolve("snap").resolve("db"));
         try (StorageEngine engine = StorageEngines.named(bbolt ? "bbolt" : "rocksdb")
-                .open(data.resolve(bbolt ? "snap" : "store-rocksdb"), Buckets.ALL)) {
+                .open(data.resolve(bbolt ? "snap" : "store-rocksdb2"), Buckets.ALL)) {
             WriteBatch batch = new WriteBatch();
             try (Cursor rows = engine.scan(Buckets.KEY, Bytes.EMPTY, null, false)) {
                 assertThat(rows.next()).isTrue();

@@ -55,6 +55,11 @@ class DamageSweepTest {
 
     @Test
     void servesOrRefusesWithRocksDb() throws IOException {
+        sweep("rocksdb2");
+    }
+
+    @Test
+    void servesOrRefusesWithTheEarlierLayoutOfRocksDb() throws IOException {
         sweep("rocksdb");
     }
 
@@ -72,6 +77,9 @@ class DamageSweepTest {
         Path data = work.resolve("data");
         int cases = 0;
         for (State state : new StoppedStates(data, engine, random).create()) {
+            if (!Extent.EXHAUSTIVE && engine.equals("rocksdb") && !state.focus().test("member/store-rocksdb")) {
+                continue; // the other files are the same in both layouts
+            }
             state.files().write(data);
             List<Damage> damages = damages(state, data);
             assertThat(damages).as(state.name()).isNotEmpty();

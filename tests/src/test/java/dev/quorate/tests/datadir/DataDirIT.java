@@ -3,6 +3,7 @@ package dev.quorate.tests.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.tests.harness.Extent;
 import dev.quorate.tests.harness.FileTrees;
 import dev.quorate.tests.harness.Ports;
@@ -204,7 +205,7 @@ class DataDirIT {
     private void assertEngine(ServerProcess server, String storage) {
         assertThat(server.handle().isAlive()).isTrue();
         for (String engine : List.of("rocksdb", "h2")) {
-            assertThat(Files.exists(data().resolve("member/store-" + engine)))
+            assertThat(Files.exists(data().resolve("member/store-" + StoreFolders.latest(engine))))
                     .as("folder of engine " + engine)
                     .isEqualTo(engine.equals(storage));
         }

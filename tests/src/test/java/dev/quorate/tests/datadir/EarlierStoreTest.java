@@ -45,7 +45,7 @@ class EarlierStoreTest {
     }
 
     private void cutManifest() throws IOException {
-        Path store = data.resolve("member/store-rocksdb");
+        Path store = data.resolve("member/store-rocksdb2");
         String manifest = Files.readString(store.resolve("CURRENT")).strip();
         long applied = DataDir.appliedIndex(data, "rocksdb");
         while (DataDir.appliedIndex(data, "rocksdb") == applied) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.server.offline.SnapshotRestore;
 import dev.quorate.server.offline.StoppedMember;
 import dev.quorate.server.offline.StoreConversion;
@@ -83,27 +84,39 @@ class InterruptedCommandsTest {
         Collections.shuffle(engines, random);
         String written = Members.create(data(root), null, engines.get(0), random);
         for (int i = 0; i < engines.size(); i++) {
-            String source = engines.get(i);
-            String target = engines.get((i + 1) % engines.size());
-            Interruptions.Step convert = files -> StoreConversion.run(data(files), target, bytes -> {});
-            Interruptions states = Interruptions.of(root, convert);
-
-            Set<String> started = new HashSet<>();
-            states.forEach(files -> {
-                started.add(DataDir.storedEngine(data(files)).orElseThrow());
-                assertThat(Members.content(data(files), null)).isEqualTo(written);
-                assertThat(FileTree.read(root).entries().keySet())
-                        .noneMatch(name -> name.contains("discard") || name.contains("converting"));
-            });
-            assertThat(started).containsExactlyInAnyOrder(source, target);
-            states.forEach(files -> {
-                if (DataDir.storedEngines(data(files)).equals(List.of(source))) {
-                    convert.run(files);
-                    assertThat(Members.content(data(files), null)).isEqualTo(written);
-                }
-                assertThat(DataDir.storedEngines(data(files))).containsExactly(target);
-            });
+            checkConversion(engines.get((i + 1) % engines.size()), written);
         }
+    }
+
+    @Test
+    void convertsTheLayoutOfRocksDbAgainOrStartsWithEitherStore() throws IOException {
+        Files.createDirectories(data(root).resolve("member/store-rocksdb"));
+        checkConversion("rocksdb", Members.create(data(root), null, "rocksdb", random));
+        assertThatThrownBy(() -> StoreConversion.check(data(root), "rocksdb", "rocksdb"))
+                .hasMessageContaining("already");
+    }
+
+    private void checkConversion(String engine, String written) throws IOException {
+        String source = DataDir.storedEngines(data(root)).get(0);
+        String target = StoreFolders.latest(engine);
+        Interruptions.Step convert = files -> StoreConversion.run(data(files), engine, bytes -> {});
+        Interruptions states = Interruptions.of(root, convert);
+
+        Set<String> started = new HashSet<>();
+        states.forEach(files -> {
+            started.addAll(DataDir.storedEngines(data(files)));
+            assertThat(Members.content(data(files), null)).isEqualTo(written);
+            assertThat(FileTree.read(root).entries().keySet())
+                    .noneMatch(name -> name.contains("discard") || name.contains("converting"));
+        });
+        assertThat(started).containsExactlyInAnyOrder(source, target);
+        states.forEach(files -> {
+            if (DataDir.storedEngines(data(files)).equals(List.of(source))) {
+                convert.run(files);
+                assertThat(Members.content(data(files), null)).isEqualTo(written);
+            }
+            assertThat(DataDir.storedEngines(data(files))).containsExactly(target);
+        });
     }
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.model.LeaseTimeToLiveResponse;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.server.datadir.DataDir;
 import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.FileTrees;
 import dev.quorate.tests.harness.Member;
@@ -80,10 +81,11 @@ class OldDataDirIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"h2", "rocksdb", "bbolt"})
+    @ValueSource(strings = {"h2", "rocksdb", "rocksdb2", "bbolt"})
     void opensUsersLeasesAndV2Keys(String storage) throws IOException, InterruptedException {
         unpack("users-leases-v2-" + storage + ".tar.gz", storage, work.resolve("data"));
         assertServesUsersLeasesAndV2Keys();
+        assertThat(DataDir.storedEngines(work.resolve("data"))).containsExactly(storage);
     }
 
     /** A release with another format of the index rebuilds it, and changes the expected line of the log. */

@@ -60,14 +60,16 @@ final class StoppedStates {
 
     private final Path data;
     private final Path member;
+    private final String storeName;
     private final String engine;
     private final MemberConfig config;
     private final Random random;
 
-    StoppedStates(Path data, String engine, Random random) {
+    StoppedStates(Path data, String storeName, Random random) {
         this.data = data;
         this.member = data.resolve("member");
-        this.engine = engine;
+        this.storeName = storeName;
+        this.engine = StoreFolders.engineOf(storeName);
         this.random = random;
         config = MemberConfig.DEFAULTS.withStorage(
                 storage -> storage.withEngine(engine).withDataDir(data).withUnsafeNoSync(true));
@@ -101,6 +103,7 @@ final class StoppedStates {
 
     List<State> create() throws IOException {
         List<State> states = new ArrayList<>();
+        Files.createDirectories(ConvertedStore.folder(member, storeName)); // selects the layout
         writeOlderFiles();
         String content = run(config, LEASE);
         FileTree stopped = FileTree.read(data);
@@ -230,7 +233,7 @@ final class StoppedStates {
     }
 
     private StorageEngine openStore(Path owner) throws IOException {
-        Path folder = Files.createDirectories(ConvertedStore.folder(owner, engine));
+        Path folder = Files.createDirectories(ConvertedStore.folder(owner, storeName));
         return StorageEngines.named(engine).open(folder, Buckets.ALL);
     }
 
@@ -246,7 +249,7 @@ final class StoppedStates {
     }
 
     private boolean isStore(String file) {
-        return data.resolve(file).startsWith(StoreFolders.store(member, engine));
+        return data.resolve(file).startsWith(StoreFolders.store(member, storeName));
     }
 
     private static boolean isLeftover(String file) {

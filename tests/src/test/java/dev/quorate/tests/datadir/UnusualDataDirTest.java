@@ -142,6 +142,19 @@ class UnusualDataDirTest {
     }
 
     @Test
+    void convertsIntoTheLinkThatWasPreparedForRocksDb() throws IOException {
+        String written = Members.create(data, null, "h2", random);
+        for (String store : List.of("store-rocksdb", "store-rocksdb2")) {
+            Path disk = Files.createDirectory(work.resolve(store));
+            Files.createSymbolicLink(data.resolve("member").resolve(store), disk);
+            StoreConversion.run(data, "rocksdb", bytes -> {});
+            assertThat(content()).isEqualTo(written);
+            assertThat(disk).isNotEmptyDirectory();
+        }
+        assertThat(work.resolve("store-rocksdb")).isEmptyDirectory();
+    }
+
+    @Test
     void completesAConversionThatAnEarlierReleaseCouldNotMoveToAnotherFileSystem() throws IOException {
         String written = Members.create(data, null, "bbolt", random);
         Path converted = Files.createDirectory(data.resolve("member/converted-bbolt"));

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.tests.harness.Extent;
 import dev.quorate.tests.harness.Rpc;
 import dev.quorate.tests.harness.ServerCommand;
@@ -12,6 +14,7 @@ import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,15 +56,24 @@ class KillIT {
     private List<RecordedRequest> recorded = List.of();
     private long known;
 
-    static List<String> storages() {
-        return List.of(System.getProperty("quorate.crash.storage", "rocksdb,h2").split(","));
+    /** Returns the names of the stores: one for each layout of each engine. */
+    static Stream<String> stores() {
+        return Stream.of(System.getProperty("quorate.crash.storage", "rocksdb,h2")
+                        .split(","))
+                .flatMap(engine -> Stream.of(StoreFolders.latest(engine), engine))
+                .distinct();
     }
 
     @ParameterizedTest
-    @MethodSource("storages")
-    void keepsAcknowledgedWrites(String storage) throws IOException, InterruptedException {
+    @MethodSource("stores")
+    void keepsAcknowledgedWrites(String store) throws IOException, InterruptedException {
+        String storage = StoreFolders.engineOf(store);
+        boolean earlierLayout = !store.equals(StoreFolders.latest(storage));
+        if (earlierLayout) {
+            Files.createDirectories(StoreFolders.store(work.resolve("data/member"), store));
+        }
         long seed = TestSeed.VALUE;
-        int rounds = Integer.getInteger("quorate.crash.rounds", Extent.choose(4, 10));
+        int rounds = Integer.getInteger("quorate.crash.rounds", Extent.choose(earlierLayout ? 2 : 4, 10));
         Random random = new Random(seed);
         List<String> flags = new ArrayList<>(FLAGS);
         flags.add("--storage=" + storage);
@@ -95,10 +108,11 @@ class KillIT {
                             + work,
                     e);
         }
+        assertThat(DataDir.storedEngines(work.resolve("data"))).containsExactly(store);
         assertThat(checkedResponses).as("number of checked responses").isGreaterThan(rounds * 20L);
         System.out.printf(
                 "%s, seed %d: %d kills, %d responses checked, %d requests without a response, revision %d, compacted %d%n",
-                storage,
+                store,
                 seed,
                 rounds,
                 checkedResponses,

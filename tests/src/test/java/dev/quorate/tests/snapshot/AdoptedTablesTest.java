@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An empty member on RocksDB has received rows as tables, and has recorded the snapshot in its WAL. */
 @Tag("slow")
 class AdoptedTablesTest {
-    private static final String STORE = "store-rocksdb";
+    private static final String STORE = "store-rocksdb2";
 
     @TempDir
     Path work;
