@@ -20,7 +20,10 @@ final class PrewrittenSize {
                 .slice()
                 .order(ByteOrder.LITTLE_ENDIAN);
         batchPosition = data.length() < 16 ? 0 : fields.getLong(8);
-        recordedBytes = data.length() < 24 ? 0 : fields.getLong(16);
+        long recorded = data.length() < 24 ? 0 : fields.getLong(16);
+        if (recorded != 0) { // no CRC covers the padding, so an interrupted write can leave zeroes here
+            recordedBytes = recorded;
+        }
     }
 
     private long bytes(WalSegment segment, WalReader file) {

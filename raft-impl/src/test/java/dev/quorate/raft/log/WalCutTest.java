@@ -135,6 +135,21 @@ class WalCutTest {
         assertContinues(extraBytes == 8192 ? 13 : 12);
     }
 
+    /** With some of these sizes, only the padding is torn, after its mark and before the size of the file. */
+    @Test
+    void acceptsATornWriteThatFillsTheFile() throws IOException {
+        byte[] before = disk.read(write(6));
+        for (int bytes = 400; bytes < 512; bytes += 8) {
+            disk.write(FIRST, before);
+            try (Wal wal = Wal.open(OPTIONS, disk, disk, read())) {
+                wal.append(List.of(entry(13, bytes)), new HardState(1, 1, 12));
+            }
+            disk.delete(disk.list().get(1));
+            disk.erase(FIRST, SEGMENT_BYTES - 4096 + 512, SEGMENT_BYTES);
+            assertThat(read().lastIndex()).isBetween(12L, 13L);
+        }
+    }
+
     @Test
     void repairsATornWriteAfterTheDiskWasFull() throws IOException {
         byte[] data = disk.read(write(2));
