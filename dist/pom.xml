@@ -22,6 +22,7 @@
     <dependency><groupId>org.apiguardian</groupId><artifactId>apiguardian-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client-core</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proxy</artifactId></dependency>

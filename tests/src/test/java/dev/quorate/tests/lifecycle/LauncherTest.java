@@ -277,7 +277,9 @@ class LauncherTest {
         replaceIn("prepare-jvm", "/proc/self/cgroup", work + "/cgroup");
         java("new", "JAVA_VERSION=\"" + version + "\"\n", """
                 work='%s'
+                echo "$*" >> "$work/calls"
                 case $* in
+                  *warmup.Training*) shift $(($# - 2)); QUORATE_JAVA_OPTS=$2 "$1" ;;
                   *AOTMode=record*) touch training ;;
                   *DumpLoadedClassList=loaded*) touch loaded; echo '"serving client traffic insecurely","address":"a:1"' ;;
                   *-Xshare:dump* | *AOTMode=create*) echo "$NICE" >> "$work/dumps"; echo noise; touch archive; %s ;;
@@ -450,6 +452,84 @@ class LauncherTest {
 
         assertThat(archiveAfter("export QUORATE_JAVA_OPTS=" + options)).isEmpty();
         assertThat(archiveAfter(":")).startsWith("-XX:AOTCache=");
+    }
+
+    /** Creates the cache with profiles, after some commands of the shell. */
+    private void installProfiles(String commands) throws IOException, InterruptedException {
+        installArchiving("25", "echo cache > archive");
+        assertThat(archiveAfter(commands + "; mkdir new/lib; touch new/lib/modules; ln -s /bin/true new/bin/keytool; "
+                        + "home/bin/quorate-archive-classes --profiles"))
+                .endsWith("/lib/profiles.aot");
+    }
+
+    private String lastCall() throws IOException {
+        List<String> calls = Files.readAllLines(work.resolve("calls"));
+        return calls.get(calls.size() - 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "mv home moved; ln -s moved home, true",
+        "mkdir home/lib/ext; touch home/lib/ext/c.jar, true",
+        "export QUORATE_JAVA_OPTS=-Xmx64m, true",
+        "export QUORATE_JAVA_OPTS=-Xmx32g, false",
+        "export QUORATE_JAVA_OPTS=-XX:+UseZGC, false",
+        "export QUORATE_JAVA_OPTS=-Xshare:off, false",
+        "export JAVA_TOOL_OPTIONS=-javaagent:a.jar, false",
+        "touch -t 200101010000 home/lib/b.jar, false",
+        "echo more >> new/lib/modules, false",
+        "echo 1 > home/lib/checksum, false",
+        "cd home/lib; rm -f profiles.aot; umask 022; touch -r a.jar profiles.aot, false",
+        "chmod g+w home/lib/profiles.aot, false",
+        "rm -f home/lib/profiles.aot, false"
+    })
+    void setsTheOptionsForProfilesOnlyIfTheirCacheFits(String change, boolean fits)
+            throws IOException, InterruptedException {
+        installProfiles(":");
+
+        archiveAfter("export QUORATE_AUTO_ARCHIVE=false; " + change);
+
+        for (String option : List.of(
+                "/profiles.aot",
+                "Tier0InvokeNotifyFreqLog=8",
+                "Tier2InvokeNotifyFreqLog",
+                "Tier2BackedgeNotifyFreqLog",
+                "C1MaxInlineSize=35")) {
+            assertThat(lastCall().contains(option)).as(option).isEqualTo(fits);
+        }
+    }
+
+    @Test
+    void dropsProfilesIfAnAddedLibraryOfTheTrainingChanges() throws IOException, InterruptedException {
+        installProfiles("mkdir home/lib/ext; touch home/lib/ext/c.jar");
+
+        assertThat(archiveAfter("export QUORATE_AUTO_ARCHIVE=false; echo more >> home/lib/ext/c.jar"))
+                .isEmpty();
+    }
+
+    @Test
+    void neitherStoresNorLoadsMachineCode() throws IOException, InterruptedException {
+        installProfiles(":");
+
+        assertThat(Files.readAllLines(work.resolve("calls")))
+                .filteredOn(call -> call.contains("dev.quorate.dist.Main"))
+                .allMatch(call -> call.contains("-XX:-AOTAdapterCaching"))
+                .satisfiesExactly(
+                        call -> assertThat(call).contains("AOTMode=record").doesNotContain("-AOTRecordTraining"),
+                        call -> assertThat(call).contains("AOTMode=create"),
+                        call -> assertThat(call).contains("/profiles.aot"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"17, 130000", "25, 15000"})
+    void recordsNoProfilesUnasked(String version, int callsBeforeC2) throws IOException, InterruptedException {
+        installArchivingInForeground(version, ":");
+        archiveAfter(":");
+
+        assertThat(archiveAfter(":")).contains("/quorated-" + version);
+        assertThat(lastCall())
+                .contains("-XX:Tier4InvocationThreshold=" + callsBeforeC2 + " ")
+                .doesNotContain("Tier2");
     }
 
     private void standIn(String name, String script) throws IOException {
