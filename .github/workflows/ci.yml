@@ -23,6 +23,8 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: {node-version: 20}
+      - uses: actions/setup-java@v5 # for the packages: conda-forge's JDK cannot link a runtime. The last version is the default.
+        with: {distribution: temurin, java-version: "25\n17"}
       - uses: mamba-org/setup-micromamba@v2 # for Java 25, SeaweedFS and age
       - run: apt-get update && apt-get install -y openjdk-17-jdk maven python3-venv iproute2
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -34,4 +36,4 @@ jobs:
             /go/pkg/mod
           key: ci-${{ matrix.stages }}-${{ hashFiles('**/pom.xml', '**/go.sum', 'dev/install-etcd') }}
           restore-keys: ci-${{ matrix.stages }}-
-      - run: .ci/run ${{ matrix.stages }}
+      - run: QUORATE_PACKAGE_JDK="$JAVA_HOME_25_X64" .ci/run ${{ matrix.stages }}

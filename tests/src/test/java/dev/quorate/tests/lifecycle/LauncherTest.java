@@ -457,7 +457,7 @@ class LauncherTest {
     /** Creates the cache with profiles, after some commands of the shell. */
     private void installProfiles(String commands) throws IOException, InterruptedException {
         installArchiving("25", "echo cache > archive");
-        assertThat(archiveAfter(commands + "; mkdir new/lib; touch new/lib/modules; ln -s /bin/true new/bin/keytool; "
+        assertThat(archiveAfter(commands + "; mkdir new/lib; touch new/lib/modules; cp /bin/true new/bin/keytool; "
                         + "home/bin/quorate-archive-classes --profiles"))
                 .endsWith("/lib/profiles.aot");
     }
