@@ -3,7 +3,7 @@ package dev.quorate.raft.log;
 
 /**
  * Tracks whether the recent writes of a log were large. Zeroes save each write an allocation, but double the bytes that
- * the disk writes, so they pay only for small writes (ADR 0046). Confined to the log thread.
+ * the disk writes, so they pay only for small writes (ADR 0047). Confined to the log thread.
  */
 final class WriteSizes {
     private static final int LARGE_BYTES = 12 << 10;
