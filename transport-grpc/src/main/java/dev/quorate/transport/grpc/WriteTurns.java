@@ -3,9 +3,9 @@ package dev.quorate.transport.grpc;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.util.concurrent.TimeUnit;
 
@@ -16,20 +16,36 @@ import java.util.concurrent.TimeUnit;
  * <p>HTTP/2 writes for as long as the channel is writable. With a client that reads fast, that is until its
  * flow-control window of many megabytes is used up. Meanwhile all calls on this event loop would wait, also watches and
  * keep-alives.
+ *
+ * <p>A turn grows with the bytes that the client has sent since the previous turn began. Large requests make a round of
+ * the event loop long, so with short turns a client's lists would starve beside its own writes. Turns that are always
+ * long would delay each small request beside a flood of lists.
  */
-final class WriteTurns extends ChannelOutboundHandlerAdapter {
-    static final int TURN_BYTES = 256 << 10;
+final class WriteTurns extends ChannelDuplexHandler {
+    private static final int TURN_BYTES_MIN = 256 << 10;
+    private static final int TURN_BYTES_MAX = 4 << 20;
+
+    /** Bytes of the next turn for each byte of requests. Up to 4 KiB of requests leave it at its minimum. */
+    private static final int WRITTEN_PER_READ = 64;
 
     /** Index of a user-defined writability flag. The traffic shapers of Netty use 1 to 3. */
     private static final int FLAG = 4;
 
+    private long turnBytes = TURN_BYTES_MIN;
     private long writtenBytes;
+    private long readBytes; // since the start of this turn
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        readBytes += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
+        context.fireChannelRead(message);
+    }
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         long before = writtenBytes;
         writtenBytes += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
-        if (before < TURN_BYTES && writtenBytes >= TURN_BYTES) {
+        if (before < turnBytes && writtenBytes >= turnBytes) {
             setWritable(context.channel(), false);
             // Unlike an ordinary task, a scheduled one runs only after the event loop has polled its sockets.
             context.executor().schedule(() -> startTurn(context.channel()), 0, TimeUnit.NANOSECONDS);
@@ -38,6 +54,8 @@ final class WriteTurns extends ChannelOutboundHandlerAdapter {
     }
 
     private void startTurn(Channel channel) {
+        turnBytes = Math.max(TURN_BYTES_MIN, Math.min(TURN_BYTES_MAX, WRITTEN_PER_READ * readBytes));
+        readBytes = 0;
         writtenBytes = 0;
         setWritable(channel, true);
     }

@@ -221,6 +221,43 @@ class DirectCallTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aSmallResponseOvertakesALargeOne(Route route) throws Exception {
+        writeSettings(0, 1 << 30);
+        client.write(
+                Http2FrameTypes.WINDOW_UPDATE,
+                0,
+                0,
+                ByteBuffer.allocate(4).putInt(1 << 30).array());
+        KeyValue large = new KeyValue(Bytes.EMPTY, 1, 1, 1, Bytes.wrap(new byte[4 << 20]), 0);
+        CompletableFuture<Void> reading = new CompletableFuture<>();
+        CompletableFuture<Void> smallSent = new CompletableFuture<>();
+        member.when("Kv.put", arguments -> {
+            boolean first = reading.complete(null);
+            smallSent.join(); // the small request is in the socket before the event loop begins to write
+            return CompletableFuture.completedFuture(new PutResponse(HEADER, first ? large : null));
+        });
+        try {
+            client.call(1, headers(route));
+            client.flush();
+            reading.get();
+            client.call(3, headers(route));
+            client.flush();
+        } finally {
+            smallSent.complete(null);
+        }
+
+        int bytesAhead = 0;
+        Frame frame = client.next(Http2FrameTypes.DATA);
+        while (frame.stream() != 3) {
+            bytesAhead += frame.payload().remaining();
+            frame = client.next(Http2FrameTypes.DATA);
+        }
+
+        assertThat(bytesAhead).isLessThan(768 << 10);
+    }
+
     /** A header block may announce no table that is larger than the last of the settings. */
     @ParameterizedTest
     @CsvSource({"2048, 0", "1000, 500", "0, 4096", "0, 0"})
