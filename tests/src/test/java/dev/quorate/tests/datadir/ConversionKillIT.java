@@ -10,6 +10,7 @@ import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
@@ -98,7 +99,9 @@ class ConversionKillIT {
             throws IOException, InterruptedException {
         if (whileReplacing) {
             Path writing = work.resolve(
-                    engine.equals("bbolt") ? "data/member/snap/converting.tmp/db" : "data/member/discard-" + engine);
+                    engine.equals("bbolt")
+                            ? "data/member/snap/converting.tmp/db"
+                            : "data/member/discard-" + StoreFolders.latest(engine));
             Conditions.await("the first write", () -> Files.exists(writing) || !process.isAlive());
             try (WatchService changes = writing.getFileSystem().newWatchService()) {
                 work.resolve("data/member").register(changes, StandardWatchEventKinds.ENTRY_DELETE);
