@@ -141,7 +141,7 @@ def measure(setup: str, options: argparse.Namespace, programs: dict[str, Side], 
                 shutil.rmtree(application.root, ignore_errors=True)
 
 
-def report(results: Results, options: argparse.Namespace, commit: str) -> str:
+def report(results: Results, options: argparse.Namespace, quorate: Side) -> str:
     rows = []
     for (setup, age, load), runs in results.items():
         _, label, figure = LOADS[load]
@@ -150,10 +150,11 @@ def report(results: Results, options: argparse.Namespace, commit: str) -> str:
         cells = {system: amount(value, figure.unit) for system, value in values.items()}
         marked = [f"**{cells[system]}**" if values.get(system) == best else cells.get(system, "") for system in SYSTEMS]
         rows.append([f"{age} {SETUPS[setup]}", label, *marked])
-    machine = benchmark.machine()
+    machine = benchmark.machine(quorate.java)
     return (
         f"Measured with `dev/measure/applications --runs {options.runs} --warm-up {options.warm_up}` on "
-        f"{machine['hardware']}, with Java {machine['java']}. Quorate is at commit {commit}.\n\n"
+        f"{machine['hardware']}, with Java {benchmark_sides.java_version()}. Quorate is at commit {quorate.commit}, "
+        f"and its servers run from the Linux archive, with Java {machine['java']}.\n\n"
     ) + table(["Cluster", "Workload", *SYSTEMS.values()], rows)
 
 
@@ -176,13 +177,15 @@ def main() -> int:
         if not options.built:
             benchmark_sides.build_tools()
             modules = "dist,dev/measure/bench"
-            benchmark_sides.run("mvn", "-B", "-q", "-f", TOP, "-pl", modules, "-am", "-DskipTests", "package")
-        quorate = benchmark_sides.quorate(TOP / benchmark_sides.DIST, "rocksdb")
+            benchmark_sides.run(
+                "mvn", "-B", "-q", "-f", TOP, "-pl", modules, "-am", "-DskipTests", "-Dpackages", "package"
+            )
+        quorate = benchmark_sides.package("quorate", benchmark_sides.PACKAGES, "rocksdb")
         signal.pthread_sigmask(signal.SIG_BLOCK, pair.END_SIGNALS)
         with tempfile.TemporaryDirectory(prefix="applications-", dir=options.dir) as root:
             for setup in options.setups:
                 measure(setup, options, {"quorate": quorate, "etcd": benchmark_sides.etcd()}, Path(root), results)
-        text = report(results, options, quorate.commit)
+        text = report(results, options, quorate)
         print(text, end="")
         if options.write:
             page = TOP / "docs/performance.md"

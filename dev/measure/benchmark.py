@@ -30,26 +30,26 @@ import benchmark_sides
 import pair
 from benchmark_figures import DEFAULTS, SHORT
 from benchmark_rows import LARGE, PARTS, ROWS, Benchmark
-from benchmark_sides import BUILT, TOP
+from benchmark_sides import BUILT, PORTABLE, TOP, Side
 from pair import Failure, Figures
 
 
-def machine() -> Figures:
+def machine(java: str) -> Figures:
     model = re.search(r"model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
     gibibytes = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
-    java = Path(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
-    version = re.search(r'version "(.*?)"', subprocess.run([java, "-version"], capture_output=True, text=True).stderr)
     return {
         "hardware": f"{len(os.sched_getaffinity(0))} cores of {model[1] if model else os.uname().machine}, "
         f"{gibibytes:.0f} GiB of memory, Linux {os.uname().release.split('-')[0]}",
-        "java": " ".join([version[1] if version else "?", *os.environ.get("QUORATE_JAVA_OPTS", "").split()]),
+        "java": " ".join([java, *os.environ.get("QUORATE_JAVA_OPTS", "").split()]),
     }
 
 
-def describe(options: argparse.Namespace) -> Figures:
+def describe(options: argparse.Namespace, sides: list[Side]) -> Figures:
     """Returns what must be equal in results that share a table."""
     modes = {"alone": options.alone, "recorded": bool(options.record)}
-    return machine() | modes | {name: getattr(options, name) for name in DEFAULTS}
+    java = {side.name: side.java for side in sides}
+    modes["portable_java"] = java.get(PORTABLE, "")
+    return machine(java["quorate"]) | modes | {name: getattr(options, name) for name in DEFAULTS}
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -71,12 +71,12 @@ def parse_arguments() -> argparse.Namespace:
     add("--join-limit", type=float, default=240, metavar="SECONDS", help="for the new member to catch up (%(default)s)")
     add("--alone", action="store_true", help="without etcd; by default the rows of the large store, from load on")
     add("--storage", metavar="ENGINE", help="of Quorate (%(default)s)")
-    add("--dist", type=absolute, metavar="DIR", help="a distribution to measure instead of this checkout")
+    add("--dist", type=absolute, metavar="DIR", help="a distribution or a folder with packages, instead of a build")
     add("--record", type=absolute, metavar="DIR", help="save a flight recording of each row's last run; slows Quorate")
     add("--pairs", type=int, metavar="N", help="runs of each side in most rows (%(default)s)")
     add("--scale", type=float, help="factor on requests, leases and durations (%(default)s)")
     add("--dir", type=absolute, help="holds the data meanwhile; must be on a disk (the temporary directory)")
-    add("--base-port", type=int, default=24790, metavar="PORT", help="the first of 26 ports on loopback (24790)")
+    add("--base-port", type=int, default=24790, metavar="PORT", help="the first of 46 ports on loopback (24790)")
     add("--json", type=absolute, default=BUILT / time.strftime("%Y%m%d-%H%M%S.json"), metavar="FILE")
     add("--report", type=Path, nargs="+", metavar="FILE", help="only print saved results; a later file replaces rows")
     add("--write", action="store_true", help="with --report: update docs/performance.md, its chart and README.md")
@@ -101,12 +101,14 @@ def measure(options: argparse.Namespace) -> bool:
     sides = [] if options.alone else [benchmark_sides.etcd()]
     if options.beside:
         sides.append(benchmark_sides.earlier(options.beside, options.storage))
-    sides.append(benchmark_sides.quorate(options.dist, options.storage))
+    # Two commits are compared on the same Java.
+    build = benchmark_sides.build_checkout if options.beside else benchmark_sides.build_packages
+    sides += benchmark_sides.quorate(options.dist or build(), options.storage)
     for folder in filter(None, (options.record, options.dir, options.json.parent)):
         folder.mkdir(parents=True, exist_ok=True)
     signal.pthread_sigmask(signal.SIG_BLOCK, pair.END_SIGNALS)
     with tempfile.TemporaryDirectory(prefix="benchmark-", dir=options.dir) as root:
-        benchmark = Benchmark(options, describe(options), sides, Path(root))
+        benchmark = Benchmark(options, describe(options, sides), sides, Path(root))
         try:
             benchmark.run(options.rows or list(LARGE if options.alone else ROWS))
         finally:

@@ -121,31 +121,20 @@ TARGETS = {
     "three-put1000.throughput": 2.0,
     "three-put1000.cpu": 0.45,
     "three-put1000.rss": 2.0,
-    "three-first.throughput": 1.0,
+    "three-first.throughput": 0.9,
+    "three-first.cpu": 1.2,
     "three-kubernetes.throughput": 1.3,
     "three-kubernetes.list": 0.9,
     "kubernetes.throughput": 1.3,
-    "kubernetes.list": 0.8,
+    "kubernetes.list": 1.0,
     "kubernetes10.list": 1.0,
+    "kubernetes10.written": 1.0,
     "putbig.cpu": 1.1,
     "putbig.throughput": 1.2,
-    "putbig.written": 1.5,
+    "putbig.written": 1.0,
     "snapshot.save": 1.0,
     "join.time": 0.8,
     "join.p99": 1.0,
 }
 # The table of the README, in its order. It must also show where etcd is ahead.
-HEADLINES = (
-    "three-put100.throughput",
-    "three-put100.rss",
-    "three-get1000.throughput",
-    "three-kubernetes.throughput",
-    "three-kill.pause",
-    "three-first.throughput",
-    "calm.memory",
-    "compact.time",
-    "idle.disk",
-    "killed.time",
-)
-# etcd needs no warm-up, and can be slower after one. The README compares a warm Quorate with etcd's higher rate.
-SAME_LOAD = {"three-put100.throughput": "three-first.throughput"}
+HEADLINES = ("three-put100.throughput", "three-put100.rss", "three-first.throughput", "three-kill.pause")

@@ -8,12 +8,12 @@ import math
 import re
 import statistics
 from collections import Counter
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 
-from benchmark_figures import CPU, DEFAULTS, HEADLINES, ROWS, SAME_LOAD, TARGETS, WORST_PAUSE, Figure
+from benchmark_figures import CPU, DEFAULTS, HEADLINES, ROWS, TARGETS, WORST_PAUSE, Figure
 from benchmark_rows import PARTS
-from benchmark_sides import UNKNOWN
+from benchmark_sides import BORINGSSL, PORTABLE, UNKNOWN
 from pair import Figures
 
 FIGURES = {f"{row}.{figure.key}": figure for row, (_, figures) in ROWS.items() for figure in figures}
@@ -124,10 +124,9 @@ def commits(result: Figures, side: str = "quorate") -> str:
     return " ".join(parts)
 
 
-def caption(result: Figures, name_commits: bool = True) -> str:
+def caption(result: Figures) -> str:
     store = "The large store has {keys:,} keys with values of {size:,} bytes.".format(**result["setup"])
-    quorate = f"Quorate at commit {commits(result)}" if name_commits else "Quorate"
-    versions = f"The results compare {quorate} with etcd {commits(result, 'etcd')}."
+    versions = f"The results compare Quorate at commit {commits(result)} with etcd {commits(result, 'etcd')}."
     return f"Measured with {conditions(result['setup'])}\n{versions}\n{store}\n\n"
 
 
@@ -138,6 +137,18 @@ def compare(result: Figures, side: str = "etcd") -> list[Line]:
         for name, figure in FIGURES.items()
         if (other := median(result, name, side)) and "quorate" in result["figures"][name]
     ]
+
+
+def variants(result: Figures) -> str:
+    """The rows of new members again, on the machine's Java and with BoringSSL."""
+    rows = []
+    for line in compare(result):
+        if any(values := [median(result, line.name, side) for side in (PORTABLE, BORINGSSL)]):
+            cells = [f"{amount(one, line.figure.unit)} ({number(one / line.other)})" if one else "" for one in values]
+            rows.append([line.workload, line.figure.label, *cells])
+    head = ["Workload", "Metric", f"Java {result['setup'].get('portable_java')}", "With BoringSSL"]
+    legend = "The ratio to etcd is in parentheses."
+    return f"\n### New members in other setups\n\n{legend}\n\n{table(head, rows)}" if rows else ""
 
 
 def compilers(result: Figures) -> str:
@@ -155,7 +166,7 @@ def comparison(result: Figures) -> str:
     """All figures for the terminal, with the row names that the command line takes, and the targets."""
     rows = [[*line.words(), *line.marked_amounts(), number(line.ratio), line.goal()] for line in compare(result)]
     head = ["Row", "Metric", "etcd", "Quorate", "Quorate / etcd", "Target"]
-    return caption(result) + table(head, rows) + compilers(result)
+    return caption(result) + table(head, rows) + variants(result) + compilers(result)
 
 
 def sections(result: Figures) -> str:
@@ -170,7 +181,7 @@ def sections(result: Figures) -> str:
         ]
         if rows:
             text += f"\n### {title}\n\n{table(['Workload', 'Metric', 'etcd', 'Quorate', 'Quorate / etcd'], rows)}"
-    return text + compilers(result)
+    return text + variants(result) + compilers(result)
 
 
 def worse(result: Figures) -> str:
@@ -191,13 +202,10 @@ def worse(result: Figures) -> str:
 
 
 def headlines(result: Figures) -> str:
-    """The table of the README. Where etcd was faster with the same load in another row, that result counts."""
+    """The table of the README."""
     lines = [line for name in HEADLINES for line in compare(result) if line.name == name]
-    for i, line in enumerate(lines):
-        if line.name in SAME_LOAD:
-            lines[i] = replace(line, other=max(line.other, median(result, SAME_LOAD[line.name], "etcd")))
     rows = [[line.workload, line.figure.label, *line.marked_amounts()] for line in lines]
-    return caption(result, name_commits=False) + table(["Workload", "Metric", "etcd", "Quorate"], rows)
+    return table(["Workload", "Metric", "etcd", "Quorate"], rows)
 
 
 def growth(results: list[Figures]) -> str:

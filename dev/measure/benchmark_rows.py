@@ -18,7 +18,7 @@ from pathlib import Path
 
 import pair
 from benchmark_server import EXIT_LIMIT, Server
-from benchmark_sides import Side
+from benchmark_sides import BORINGSSL, PORTABLE, Side
 from pair import Failure, Figures
 
 
@@ -61,8 +61,9 @@ GROUPS = (
 REQUESTS = {"three-put1000": 60_000, "three-put100": 40_000, "three-put1": 4_000, "three-get1000": 60_000}
 TLS_CONNS = 10  # to each member; with 100, the handshakes at the start of a run decide its p99 latency
 # Runs in addition to --pairs. One election is a small sample, and a long run is a large one.
-MORE_RUNS = {"three-start": 1, "three-kill": 8, "three-first": -1, "three-rolling": -1, "calm": -1}
+MORE_RUNS = {"three-start": 1, "three-kill": 8, "three-first": -1, "three-rolling": -1, "calm": -1, "join": 1}
 NEW = ("three-start", "three-first", "calm", "second")
+VARIANTS = {PORTABLE: NEW, BORINGSSL: ("three-first",)}  # the only rows of these sides
 WARM = tuple(row for group in GROUPS for row in group.rows)
 LARGE = ("load", "count", "pages", "scattered", "compact", "idle", "expiry", "killed", "stopped")
 ROWS = (*NEW, *WARM, "snapshot", "join", *LARGE)
@@ -75,7 +76,7 @@ PARTS = {
     "join": ("join",),
     "large": LARGE,
 }
-QUIET, QUIET_LIMIT = 0.2, 10  # the cores that idle clusters may use together, and the seconds to wait for that
+QUIET, QUIET_LIMIT = 0.2, 10  # the cores that idle servers may use together, and the seconds to wait for that
 SNAPSHOT_VALUE = 10_000  # bytes
 FAILURES = (Failure, OSError, ValueError, LookupError)
 
@@ -83,8 +84,8 @@ FAILURES = (Failure, OSError, ValueError, LookupError)
 class Benchmark:
     """Runs the rows, and saves the results after each run.
 
-    A single member is suspended except during its turn. A cluster stays idle, since it would hold an election when it
-    continues, and its JVMs would then compile code again.
+    A single member is suspended except during its turn. A cluster would hold an election when it continues, so it runs
+    all rows of its group and ends before the next one starts.
     """
 
     def __init__(self, options: argparse.Namespace, setup: Figures, sides: list[Side], root: Path) -> None:
@@ -106,7 +107,9 @@ class Benchmark:
             self.new(row)
         for group in GROUPS:
             if chosen := [row for row in group.rows if row in rows]:
-                self.warm(group, chosen)
+                with self.servers_of(chosen[0]) as servers:
+                    for together in [[one] for one in servers] if chosen[0].startswith(THREE) else [servers]:
+                        self.warm(group, chosen, together)
         if "snapshot" in rows:
             self.snapshot()
         if "join" in rows:
@@ -116,10 +119,11 @@ class Benchmark:
 
     # ---- turns
     @contextlib.contextmanager
-    def servers(self, members: int = 1, tls: bool = False) -> Iterator[list[Server]]:
+    def servers(self, members: int = 1, tls: bool = False, row: str = "") -> Iterator[list[Server]]:
         """Yields a server of each side, and removes them afterwards."""
         first = self.options.base_port
-        servers = [Server(side, first + 10 * i, self.root, members, tls) for i, side in enumerate(self.sides)]
+        sides = [side for side in self.sides if side.name not in VARIANTS or row in VARIANTS[side.name]]
+        servers = [Server(side, first + 10 * i, self.root, members, tls) for i, side in enumerate(sides)]
         try:
             yield list(servers)
         finally:
@@ -227,10 +231,10 @@ class Benchmark:
         self.done(row)
 
     def servers_of(self, row: str) -> contextlib.AbstractContextManager[list[Server]]:
-        return self.servers(3, tls=True) if row.startswith(THREE) else self.servers()
+        return self.servers(3, tls=True, row=row) if row.startswith(THREE) else self.servers(row=row)
 
     # ---- warm servers
-    def warm(self, group: Group, rows: list[str]) -> None:
+    def warm(self, group: Group, rows: list[str], servers: list[Server]) -> None:
         def prepare(steps: tuple[str, ...], server: Server) -> Figures:
             if not server.pids:
                 server.start()
@@ -240,16 +244,18 @@ class Benchmark:
 
         def work(row: str, server: Server) -> Figures:
             if row.startswith(THREE):
-                await_quiet([pid for each in servers for pid in each.pids])
+                await_quiet(server.pids)
             return self.step(row, server)
 
-        with self.servers_of(rows[0]) as servers:
-            self.turns(" ".join(rows), servers, partial(prepare, group.warm_up), needed=True)
-            for row in rows:
-                self.turns(row, servers, partial(prepare, group.rows[row]), needed=True)
-                for run in self.runs(row):
-                    self.turns(row, servers, partial(work, row), run)
-                self.done(row)
+        self.turns(" ".join(rows), servers, partial(prepare, group.warm_up), needed=True)
+        for row in rows:
+            self.turns(row, servers, partial(prepare, group.rows[row]), needed=True)
+            for run in self.runs(row):
+                self.turns(row, servers, partial(work, row), run)
+            self.done(row)
+        for server in servers:
+            pair.stop(server.pids, grace=0)
+        os.sync()
 
     # ---- snapshots
     def snapshot(self) -> None:
@@ -323,8 +329,9 @@ class Benchmark:
             finally:  # the disk need not hold the stores of all sides
                 shutil.rmtree(server.root / "data", ignore_errors=True)
 
-        with self.servers() as servers:
-            self.turns("join", servers, work, last=True)
+        for run in self.runs("join"):
+            with self.servers() as servers:
+                self.turns("join", servers, work, run, last=True)
         self.done("join")
 
     # ---- the large store
@@ -376,7 +383,7 @@ def await_quiet(pids: list[int]) -> None:
         used = sum(after[pid] - before[pid] for pid in pids)
         if used < QUIET * (after["at"] - before["at"]):
             return
-    print(f"the clusters are still busy after {QUIET_LIMIT} s", file=sys.stderr)
+    print(f"the servers are still busy after {QUIET_LIMIT} s", file=sys.stderr)
 
 
 # ---- outages of three members

@@ -18,7 +18,9 @@ TOP = Path(__file__).resolve().parents[2]
 BUILT = TOP / "target/benchmark"
 SCALE = BUILT / "scale"
 DIST = "dist/target/quorate"
+PACKAGES = TOP / "dist/target/packages"
 UNKNOWN = "unknown"
+PORTABLE, BORINGSSL = "portable", "boringssl"  # the sides that vary the package
 
 
 @dataclass(frozen=True)
@@ -30,6 +32,7 @@ class Side:
     server: Path
     tools: Path  # the folder of etcdctl and etcdutl
     flags: tuple[str, ...] = ()
+    java: str = ""  # its version
 
 
 def run(*argv: str | Path) -> None:
@@ -46,11 +49,46 @@ def etcd() -> Side:
     return Side("etcd", "3.7.5", ETCD / "etcd", ETCD)
 
 
-def quorate(dist: Path | None, storage: str) -> Side:
-    """Returns the side of a distribution, or of this checkout."""
-    if not dist:
-        run(TOP / "quorated", "--version")  # builds
-    return distribution("quorate", dist or TOP / DIST, storage, UNKNOWN)
+def java_version(home: str | Path | None = None) -> str:
+    """Returns the version of the Java in a folder, or else of the machine's Java."""
+    home = home or os.environ.get("JAVA_HOME")
+    said = subprocess.run([Path(home, "bin/java") if home else "java", "-version"], capture_output=True, text=True)
+    version = re.search(r'version "(.*?)"', said.stderr)
+    return version[1] if version else "?"
+
+
+def build_checkout() -> Path:
+    run(TOP / "quorated", "--version")
+    return TOP / DIST
+
+
+def build_packages() -> Path:
+    run("mvn", "-B", "-q", "-f", TOP, "-Dquick=dist", "-Dpackages", "-pl", "dist", "-am", "package")
+    return PACKAGES
+
+
+def quorate(folder: Path, storage: str) -> list[Side]:
+    """Returns the side of a distribution, or the sides of a folder with packages."""
+    if (folder / "bin/quorated").exists():
+        return [distribution("quorate", folder, storage, UNKNOWN)]
+    return [package(name, folder, storage) for name in ("quorate", PORTABLE, BORINGSSL)]
+
+
+def package(name: str, folder: Path, storage: str) -> Side:
+    """Unpacks the Linux archive. The side PORTABLE gets the archive without a runtime."""
+    found = [file for file in folder.glob("quorate-*.tar.gz") if ("-linux-" in file.name) != (name == PORTABLE)]
+    if len(found) != 1:
+        raise ValueError(f"{folder} must have bin/quorated, or one Linux archive and one archive without a runtime")
+    home = BUILT / "unpacked" / name
+    shutil.rmtree(home, ignore_errors=True)
+    home.mkdir(parents=True)
+    run("tar", "-xzf", found[0], "--strip-components=1", "-C", home)
+    if name == BORINGSSL:
+        platform = "linux-" + os.uname().machine.replace("aarch64", "aarch_64")
+        version = re.findall(r"netty-tcnative-classes@([\w.]+)", (home / "sbom.cdx.xml").read_text())[0]
+        artifact = f"-Dartifact=io.netty:netty-tcnative-boringssl-static:{version}:jar:{platform}"
+        run("mvn", "-B", "-q", "-N", "-f", TOP, "dependency:copy", artifact, f"-DoutputDirectory={home}/lib/ext")
+    return distribution(name, home, storage, UNKNOWN)
 
 
 def earlier(source: str, storage: str) -> Side:
@@ -66,7 +104,8 @@ def distribution(name: str, dist: Path, storage: str, unnamed: str) -> Side:
     if (archiver := dist / "bin/quorate-archive-classes").exists():
         run(archiver)
     flags = (f"--storage={storage}",)
-    return Side(name, commit[1] if commit else unnamed, dist / "bin/quorated", dist / "compat", flags)
+    java = java_version(dist / "runtime" if (dist / "runtime").exists() else None)
+    return Side(name, commit[1] if commit else unnamed, dist / "bin/quorated", dist / "compat", flags, java)
 
 
 def build_commit(name: str) -> Path:
