@@ -487,6 +487,16 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
+    /** Throws {@link IllegalArgumentException} if links or mounts make a conversion to an engine unsafe. */
+    public static void requireConvertible(Path data, @Nullable Path separateWal, String engine) {
+        Path member = member(data);
+        try {
+            StoreFolders.requireConvertible(member, separateWal == null ? member.resolve("wal") : separateWal, engine);
+        } catch (IOException e) {
+            throw new BootException("cannot list " + member + ": " + FailureText.of(e), e);
+        }
+    }
+
     /** Returns the name of the store that a conversion to an engine yields. */
     public String newStoreName(String engine) {
         try {

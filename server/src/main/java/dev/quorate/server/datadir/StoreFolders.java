@@ -7,6 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -94,6 +95,45 @@ public final class StoreFolders {
         try (Stream<Path> entries = Files.list(folder)) {
             return entries.filter(entry -> !entry.endsWith("lost+found")).toList();
         }
+    }
+
+    /**
+     * Checks the links and mounts of a member before a conversion, which deletes everything in a store's directory.
+     *
+     * @param engine the new engine
+     * @throws IllegalArgumentException if other files would be deleted, or a new layout would take a store off its disk
+     */
+    static void requireConvertible(Path member, Path wal, String engine) throws IOException {
+        List<Path> stores = suffixes(member, PREFIX).stream()
+                .map(name -> folder(member, name))
+                .toList();
+        List<Path> parts = new ArrayList<>(List.of(wal, folder(member, BBOLT)));
+        parts.addAll(stores);
+        for (Path store : stores) {
+            for (Path part : parts) {
+                if (!part.equals(store) && Files.isDirectory(store) && Files.exists(part) && contains(store, part)) {
+                    throw new IllegalArgumentException(part + " is within the directory of " + store
+                            + ", and would be deleted with that store: give each a directory of its own");
+                }
+            }
+        }
+        Path old = store(member, engine);
+        Path target = store(member, forNew(member, engine));
+        if (!target.equals(old) && Mounts.isMountOrLink(old) && !Files.exists(target)) {
+            throw new IllegalArgumentException(old + " is a mount point or a link, and the store would leave that disk."
+                    + " To keep it there, convert to bbolt, move the mount point or link to " + target
+                    + ", and convert to " + engine + ". To put it elsewhere, create " + target + " first");
+        }
+    }
+
+    /** Compares the directories themselves, because their paths do not reveal a bind mount. */
+    private static boolean contains(Path folder, Path other) throws IOException {
+        for (Path entry : files(folder)) {
+            if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS) && contains(entry, other)) {
+                return true;
+            }
+        }
+        return Files.isSameFile(folder, other);
     }
 
     /** Deletes a store durably, if it exists. A link or a mount point stays, without files. */

@@ -154,6 +154,54 @@ class UnusualDataDirTest {
         assertThat(work.resolve("store-rocksdb")).isEmptyDirectory();
     }
 
+    /** Creates a member with the earlier layout of RocksDB on its own disk, and returns its content. */
+    private String createOn(Path disk) throws IOException {
+        Path member = Files.createDirectories(data.resolve("member"));
+        Files.createSymbolicLink(member.resolve("store-rocksdb"), Files.createDirectory(disk));
+        return Members.create(data, null, "rocksdb", random);
+    }
+
+    private void assertRefusesToConvert(String arguments, String reason) {
+        for (String mode : List.of("", " --dry-run")) {
+            assertThat(run("quoratectl storage convert DIR/data " + arguments + mode))
+                    .doesNotStartWith("0 ")
+                    .contains(reason);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"disk", "disk/new", "disk/stores/new"})
+    void refusesToConvertIntoTheDirectoryOfTheOldStore(String target) throws IOException {
+        String written = createOn(work.resolve("disk"));
+        Path link = data.resolve("member/store-rocksdb2");
+        Files.createSymbolicLink(link, Files.createDirectories(work.resolve(target)));
+        assertRefusesToConvert("--to rocksdb", "store-rocksdb2 is within");
+        Files.delete(link);
+        assertThat(content()).isEqualTo(written);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wal", "snap"})
+    void refusesToDeleteAStoreThatContainsOtherFilesOfTheMember(String name) throws IOException {
+        String written = createOn(work.resolve("disk"));
+        Path link = data.resolve("member").resolve(name);
+        Files.createSymbolicLink(link, Files.move(link, work.resolve("disk").resolve(name)));
+        assertRefusesToConvert("--to bbolt", name + " is within");
+        assertThat(content()).isEqualTo(written);
+    }
+
+    @Test
+    void keepsAStoreOnItsDiskWhenItsLayoutChanges() throws IOException {
+        String written = createOn(work.resolve("disk"));
+        assertRefusesToConvert("--to rocksdb", "would leave that disk");
+
+        StoreConversion.run(data, "bbolt", bytes -> {});
+        Files.move(data.resolve("member/store-rocksdb"), data.resolve("member/store-rocksdb2"));
+        StoreConversion.run(data, "rocksdb", bytes -> {});
+        assertThat(work.resolve("disk")).isNotEmptyDirectory();
+        assertThat(content()).isEqualTo(written);
+    }
+
     @Test
     void completesAConversionThatAnEarlierReleaseCouldNotMoveToAnotherFileSystem() throws IOException {
         String written = Members.create(data, null, "bbolt", random);
