@@ -92,7 +92,7 @@ final class TrainingCluster {
         return members.stream().allMatch(Process::isAlive);
     }
 
-    /** Stops the first member, whose JVM then writes what it has recorded. The others end with this process. */
+    /** Stops the first member, whose JVM then writes what it has recorded. The others exit with this process. */
     void stopFirst() throws InterruptedException, IOException {
         members.get(0).destroy();
         if (!members.get(0).waitFor(5, TimeUnit.MINUTES)) {
