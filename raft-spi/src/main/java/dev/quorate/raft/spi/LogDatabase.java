@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.raft.spi;
+
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The database that holds the log of a store, in place of Raft. The module {@code quorate-log-postgres} creates one;
+ * applications do not implement this interface. Its {@code toString} contains no password.
+ */
+public interface LogDatabase {
+    /** Returns a new client, which has not contacted the database yet. The caller closes it. */
+    @API(status = API.Status.INTERNAL)
+    SharedLog connect();
+
+    /** Finds the database of a URL. Loaded as a service. */
+    @API(status = API.Status.INTERNAL)
+    interface Provider {
+        /**
+         * Checks the settings, without contacting the database.
+         *
+         * @param passwordFile the path of a file that is read for each connection
+         * @param notifies whether instances wake each other; otherwise they only poll
+         * @throws IllegalArgumentException if a setting is invalid; the message contains no password
+         */
+        LogDatabase of(String url, @Nullable String passwordFile, String schema, boolean notifies);
+    }
+}
