@@ -9,7 +9,6 @@ import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.problem.MemberReport;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.raft.spi.PeerCalls;
@@ -46,7 +45,7 @@ public final class PeerReports {
     private static final String VERSION = // the launchers set it, an embedding program does not
             System.getProperty("quorate.version", "etcd API " + EtcdVersion.SERVER);
 
-    private final Membership membership;
+    private final Roster roster;
     private final PeerCalls calls;
     private final MemberSettings settings;
     private final Environment environment;
@@ -54,12 +53,8 @@ public final class PeerReports {
     private final Map<Long, CompletableFuture<MemberReport>> latest = new HashMap<>(); // guarded by this
 
     public PeerReports(
-            Membership membership,
-            PeerCalls calls,
-            MemberSettings settings,
-            Environment environment,
-            LongSupplier sizeBytes) {
-        this.membership = membership;
+            Roster roster, PeerCalls calls, MemberSettings settings, Environment environment, LongSupplier sizeBytes) {
+        this.roster = roster;
         this.calls = calls;
         this.settings = settings;
         this.environment = environment;
@@ -69,7 +64,7 @@ public final class PeerReports {
     /** Returns one report per member, with this member's first. Only that one can have details. Never fails. */
     public synchronized CompletableFuture<List<MemberReport>> collect(boolean details) {
         long ownId = settings.memberId();
-        List<Long> others = membership.members().stream()
+        List<Long> others = roster.callable().stream()
                 .map(member -> member.id())
                 .filter(id -> id != ownId)
                 .toList();

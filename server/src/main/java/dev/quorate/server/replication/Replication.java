@@ -26,4 +26,5 @@ public record Replication(
         LeaderTracker leaders,
         PeerCalls calls,
         Connections connections,
-        Quarantine quarantine) {}
+        Quarantine quarantine,
+        Roster roster) {}

@@ -14,7 +14,6 @@ import dev.quorate.auth.RequestRules;
 import dev.quorate.lease.Lessor;
 import dev.quorate.schema.Command;
 import dev.quorate.server.access.Access;
-import dev.quorate.server.replication.ApplyCatchUp;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -23,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/v3_server.go}.
  */
-record CallerLeases(LeaseService service, Access access, Lessor lessor, ApplyCatchUp catchUp) implements Leases {
+record CallerLeases(LeaseService service, Access access, Lessor lessor, LeaseKeeping keeping) implements Leases {
     @Override
     public CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
         return access.inOrder(writer -> access.asUser(() -> service.grant(request, writer)));
@@ -37,11 +36,10 @@ record CallerLeases(LeaseService service, Access access, Lessor lessor, ApplyCat
 
     @Override
     public CompletableFuture<LeaseKeepAliveResponse> keepAlive(long id) {
-        if (access.isOpen() || lessor.exists(id)) {
-            return access.checked((auth, caller) -> requireKeys(auth, caller, id, true), () -> service.keepAlive(id));
+        if (access.isOpen()) {
+            return service.keepAlive(id);
         }
-        // The grant of an unknown lease, and the puts of its keys, may be committed but not applied yet.
-        return catchUp.await()
+        return keeping.awaitKeys(id)
                 .thenCompose(reached -> access.checked(
                         (auth, caller) -> requireKeys(auth, caller, id, true), () -> service.keepAlive(id)));
     }

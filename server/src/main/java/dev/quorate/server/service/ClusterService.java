@@ -11,6 +11,8 @@ import dev.quorate.api.url.MemberUrl;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.membership.Membership;
 import dev.quorate.server.replication.LinearizableReads;
+import dev.quorate.server.replication.Replication;
+import dev.quorate.server.replication.Roster;
 import dev.quorate.server.runtime.Headers;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,19 +24,21 @@ final class ClusterService implements Cluster {
     private final MembershipChanges changes;
     private final Promotions promotions;
     private final LinearizableReads reads;
+    private final Roster roster;
     private final Headers headers;
     private final Clock clock;
 
     ClusterService(
             Membership membership,
             MembershipChanges changes,
-            LinearizableReads reads,
+            Replication replication,
             Promotions promotions,
             Headers headers,
             Clock clock) {
         this.membership = membership;
         this.changes = changes;
-        this.reads = reads;
+        this.reads = replication.reads();
+        this.roster = replication.roster();
         this.promotions = promotions;
         this.headers = headers;
         this.clock = clock;
@@ -55,12 +59,13 @@ final class ClusterService implements Cluster {
         }
         long id = MemberIds.ofAdded(urls, TimeUnit.MILLISECONDS.toSeconds(clock.wallMillis()));
         Member member = new Member(id, "", urls, List.of(), learner);
-        return changes.add(member).thenApply(members -> new MemberAddResponse(headers.at(0), member, members));
+        return roster.administer(() -> changes.add(member))
+                .thenApply(members -> new MemberAddResponse(headers.at(0), member, members));
     }
 
     @Override
     public CompletableFuture<MemberListResponse> memberRemove(long id) {
-        return changes.remove(id).thenApply(this::response);
+        return roster.administer(() -> changes.remove(id)).thenApply(this::response);
     }
 
     @Override
@@ -70,7 +75,7 @@ final class ClusterService implements Cluster {
 
     @Override
     public CompletableFuture<MemberListResponse> memberUpdate(long id, List<String> peerUrls) {
-        return changes.update(id, peerUrls).thenApply(this::response);
+        return roster.administer(() -> changes.update(id, peerUrls)).thenApply(this::response);
     }
 
     @Override
@@ -80,7 +85,7 @@ final class ClusterService implements Cluster {
 
     /** @param token valid token of the caller; empty if it has none */
     CompletableFuture<MemberListResponse> memberPromote(long id, String token) {
-        return promotions.promote(id, token).thenApply(this::response);
+        return roster.administer(() -> promotions.promote(id, token)).thenApply(this::response);
     }
 
     private MemberListResponse response(List<Member> members) {

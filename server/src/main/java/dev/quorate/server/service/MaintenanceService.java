@@ -34,6 +34,7 @@ import dev.quorate.server.replication.LeaderTransfers;
 import dev.quorate.server.replication.LinearizableReads;
 import dev.quorate.server.replication.Proposals;
 import dev.quorate.server.replication.Replication;
+import dev.quorate.server.replication.Roster;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Headers;
 import dev.quorate.server.runtime.Stopwatch;
@@ -69,6 +70,7 @@ public final class MaintenanceService implements Maintenance {
     private final Defragmentations defragmentations;
     private final SnapshotSender snapshots;
     private final LeaderTransfers transfers;
+    private final Roster roster;
     private final Downgrades downgrades;
     private volatile WriteCheck refusals = (costBytes, pendingBytes) -> null;
     final AtomicLong pendingBytes = new AtomicLong(); // of the large writes that were admitted and have not ended
@@ -95,6 +97,7 @@ public final class MaintenanceService implements Maintenance {
         this.onFailure = state.onStorageFailure();
         this.pool = environment.pools().maintenance();
         this.reads = replication.reads();
+        this.roster = replication.roster();
         this.transfers = transfers;
         this.defragmentations = defragmentations;
         this.downgrades = new Downgrades(
@@ -231,11 +234,11 @@ public final class MaintenanceService implements Maintenance {
 
     @Override
     public CompletableFuture<Void> moveLeader(long targetId) {
-        return transfers.move(targetId);
+        return roster.administer(() -> transfers.move(targetId));
     }
 
     @Override
     public CompletableFuture<DowngradeResponse> downgrade(DowngradeAction action, String version) {
-        return downgrades.run(action, version);
+        return roster.administer(() -> downgrades.run(action, version));
     }
 }

@@ -57,7 +57,7 @@ public final class PeerCallHandlers {
      */
     record HandlerServices(
             Promotions promotions,
-            LeaseService leases,
+            LeaseKeeping leases,
             ApplyCatchUp catchUp,
             MaintenanceService maintenance,
             LinearizableReads reads,

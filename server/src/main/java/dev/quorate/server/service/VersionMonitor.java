@@ -19,6 +19,7 @@ import dev.quorate.schema.VersionsRecord;
 import dev.quorate.server.replication.LeaderTracker;
 import dev.quorate.server.replication.Proposals;
 import dev.quorate.server.replication.Replication;
+import dev.quorate.server.replication.Roster;
 import dev.quorate.server.runtime.MemberSettings;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,7 @@ public final class VersionMonitor {
     private static final Logger LOG = Logs.of(VersionMonitor.class);
 
     private final Membership membership;
+    private final Roster roster;
     private final LeaderTracker leaders;
     private final Proposals proposals;
     private final PeerCalls calls;
@@ -54,6 +56,7 @@ public final class VersionMonitor {
 
     VersionMonitor(Membership membership, Replication replication, FaultHandler faults, MemberSettings settings) {
         this.membership = membership;
+        this.roster = replication.roster();
         this.leaders = replication.leaders();
         this.proposals = replication.proposals();
         this.calls = replication.calls();
@@ -93,7 +96,7 @@ public final class VersionMonitor {
 
     private CompletableFuture<List<String>> serverVersions() {
         List<CompletableFuture<String>> asked =
-                membership.members().stream().map(this::serverVersion).toList();
+                roster.callable().stream().map(this::serverVersion).toList();
         return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
                 .thenApply(all -> asked.stream().map(CompletableFuture::join).toList());
     }

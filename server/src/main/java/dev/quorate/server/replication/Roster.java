@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.replication;
+
+import dev.quorate.api.model.Member;
+import dev.quorate.membership.Membership;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apiguardian.api.API;
+
+/** What the member list stands for: the stored members of a Raft cluster, or the present instances of a shared log. */
+@API(status = API.Status.INTERNAL)
+public interface Roster {
+    /** Returns the members that can be asked for their versions and reports, including this one. */
+    List<Member> callable();
+
+    /** Runs a change of the members, the leader or the cluster version, or fails if operators cannot change those. */
+    <T> CompletableFuture<T> administer(Supplier<CompletableFuture<T>> change);
+
+    /** The members of a Raft cluster. */
+    record Stored(Membership membership) implements Roster {
+        @Override
+        public List<Member> callable() {
+            return membership.members();
+        }
+
+        @Override
+        public <T> CompletableFuture<T> administer(Supplier<CompletableFuture<T>> change) {
+            return change.get();
+        }
+    }
+}
