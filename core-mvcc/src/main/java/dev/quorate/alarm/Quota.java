@@ -27,7 +27,7 @@ public final class Quota {
     private static final int LEASE_BYTES = 64;
     private static final long SAMPLE_EVERY_BYTES = 4 << 20;
 
-    private final long limitBytes;
+    private volatile long limitBytes;
     private final LongSupplier sizeOnDisk;
     private final BooleanSupplier exempt;
     private final AtomicLong admitted = new AtomicLong();
@@ -44,6 +44,11 @@ public final class Quota {
         this.exempt = exempt;
         this.limitBytes = configuredBytes == 0 ? DEFAULT_BYTES : configuredBytes;
         this.sizeOnDisk = sizeOnDisk;
+    }
+
+    /** Replaces the quota; a negative one is no limit. */
+    public void setLimit(long bytes) {
+        limitBytes = bytes;
     }
 
     /** Returns the effective quota in bytes; negative if there is no limit. */

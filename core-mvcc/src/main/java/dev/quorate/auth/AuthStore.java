@@ -114,6 +114,12 @@ public final class AuthStore implements AuthCommand.Target {
         }
     }
 
+    /** Raises the auth revision to at least a number, which outdates all signed tokens. */
+    public void raiseRevision(long least, WriteBatch batch) {
+        state = state.withRevision(Math.max(state.revision(), least - 1));
+        commitRevision(batch);
+    }
+
     private void commitRevision(WriteBatch batch) {
         state = state.withRevision(state.revision() + 1);
         batch.put(Buckets.AUTH, Buckets.AUTH_REVISION, Buckets.longBytes(state.revision()));

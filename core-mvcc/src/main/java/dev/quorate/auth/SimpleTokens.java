@@ -2,6 +2,9 @@
 package dev.quorate.auth;
 
 import dev.quorate.api.bytes.Bytes;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimpleTokens {
     private final long ttlNanos;
     private final int countMax;
+    private final boolean hashed;
 
     /** Sorted by last use, and so by expiry too, since all tokens have the same TTL. */
     private final Map<String, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
@@ -42,8 +46,27 @@ public final class SimpleTokens {
      * @param countMax maximum number of tokens; 0 if the cluster uses other tokens
      */
     public SimpleTokens(long ttlNanos, int countMax) {
+        this(ttlNanos, countMax, false);
+    }
+
+    /** @param hashed whether the log gets only a hash of each token, because others may read the log */
+    public SimpleTokens(long ttlNanos, int countMax, boolean hashed) {
+        this.hashed = hashed;
         this.ttlNanos = ttlNanos;
         this.countMax = countMax;
+    }
+
+    /** Returns what stands in the log for the random part of a token. */
+    public String logged(String secret) {
+        try {
+            return hashed
+                    ? HexFormat.of()
+                            .formatHex(MessageDigest.getInstance("SHA-256")
+                                    .digest(Bytes.utf8(secret).toArray()))
+                    : secret;
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this JVM has no SHA-256", e);
+        }
     }
 
     /**
@@ -79,7 +102,8 @@ public final class SimpleTokens {
      */
     public synchronized @Nullable String use(String token, long nowNanos) {
         removeExpired(nowNanos);
-        Session session = sessions.get(token);
+        int point = hashed ? token.lastIndexOf('.') : -1;
+        Session session = sessions.get(point < 0 ? token : logged(token.substring(0, point)) + token.substring(point));
         if (session == null) {
             return null;
         }

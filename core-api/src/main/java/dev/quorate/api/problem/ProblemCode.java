@@ -53,6 +53,16 @@ public enum ProblemCode {
     CLIENTS_REJECTED("correct that client"),
     CONNECTIONS_DESCRIPTORS("look for a client that leaks connections, or raise the limit (ulimit -n, LimitNOFILE)"),
     CONNECTIONS_MEMORY("look for a client that leaks connections, or raise the heap size"),
+    DATABASE_UNAVAILABLE(
+            "check the database, its synchronous standby and the network; the instance reconnects by itself"),
+    DATABASE_UNUSABLE(
+            "wait if a restore is running. Otherwise keep the instances running, save their data with \"quoratectl snapshot save\", and restore the tables from a backup"),
+    DATABASE_LOSS(
+            "check what the applications wrote last, and restart those that held a lock. Synchronous replication prevents such a loss in a failover"),
+    DATABASE_CLOCK(
+            "correct the clock of the database server. The problem ends when that clock has passed the revision"),
+    DATABASE_DIFFERS(
+            "save a snapshot of each instance, compare them, and stop the instances with the wrong data. Start new ones after the others have logged two snapshots"),
     DISK_SLOW("give the member a faster disk, or one of its own"),
     DISK_FULL("enlarge the volume, or free space on it, but delete none of the member's files"),
     DISK_MISSING(

@@ -110,7 +110,7 @@ public interface SharedLog extends AutoCloseable {
 
     CompletableFuture<Catalog> catalog();
 
-    /** Stores a part of an unpublished snapshot. Fails if the server has another identity. */
+    /** Stores a part of an unpublished snapshot. It may be repeated. Fails if the server has another identity. */
     CompletableFuture<?> putPart(String identity, long snapshotId, int number, Bytes data);
 
     /** Returns a part of a snapshot; empty if it is missing. */
@@ -141,6 +141,9 @@ public interface SharedLog extends AutoCloseable {
      * @param keptRow a further row from which the log is kept
      */
     CompletableFuture<Pruned> prune(String identity, long keptRow);
+
+    /** Lets later calls use new connections, because the open ones may lead to a former primary. */
+    void reconnect();
 
     /** Closes the connections without cancelling a statement, and fails the pending calls. */
     @Override

@@ -93,7 +93,13 @@ public final class Logins {
     }
 
     private CompletableFuture<AuthenticateResponse> replicate(Bytes name) {
-        return replication.proposals().propose(new Command.Authenticate(name, Bytes.EMPTY, randomLetters()));
+        String secret = randomLetters().toUtf8();
+        String logged = auth.tokens().logged(secret);
+        return replication
+                .proposals()
+                .propose(new Command.Authenticate(name, Bytes.EMPTY, Bytes.utf8(logged)))
+                .thenApply(login ->
+                        new AuthenticateResponse(login.header(), login.token().replace(logged, secret)));
     }
 
     private CompletableFuture<AuthenticateResponse> withSignedToken(

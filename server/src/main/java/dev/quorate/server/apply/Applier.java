@@ -12,6 +12,7 @@ import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.Snapshot;
+import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.raft.spi.StateMachine;
 import dev.quorate.raft.spi.StateSnapshot;
 import dev.quorate.schema.Buckets;
@@ -30,12 +31,14 @@ import dev.quorate.server.replication.MembershipProposal;
 import dev.quorate.server.replication.Proposal;
 import dev.quorate.server.replication.Proposals;
 import dev.quorate.server.replication.RequestTimes;
+import dev.quorate.server.transfer.StoreStreams;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +67,7 @@ public final class Applier implements StateMachine {
 
     private final StorageEngine engine;
     private final MvccWriter writer;
-    private final CommandStage commands;
+    private CommandStage commands;
     private final MembershipApplier members;
     private final AppliedWaits waits;
     private final LeaderTracker leaders;
@@ -79,6 +82,7 @@ public final class Applier implements StateMachine {
     private volatile @Nullable Proposals proposals;
     private final ConfState confState; // as stored at the start
     private long appliedTerm;
+    private long markMin; // the marks of the engine never decrease, even if the applied index does
     private volatile Applied applied = new Applied(0, 0);
     private final Object installLock = new Object(); // acquired before the monitor of this object
     private final AtomicBoolean snapshotRequested = new AtomicBoolean();
@@ -126,6 +130,11 @@ public final class Applier implements StateMachine {
         this.transfer = transfer;
     }
 
+    /** Puts a stage before the chain of commands. Called before the first entry. */
+    public void prepend(UnaryOperator<CommandStage> stage) {
+        commands = stage.apply(commands);
+    }
+
     /** Sets the pending proposals. Until then, each entry is treated as proposed by another member. */
     public void setProposals(Proposals own) {
         proposals = own;
@@ -164,7 +173,7 @@ public final class Applier implements StateMachine {
                 appliedTerm = last.term();
                 batch.put(Buckets.META, Buckets.TERM, Buckets.longBytes(appliedTerm));
             }
-            engine.write(batch, last.index());
+            engine.write(batch, Math.max(markMin, last.index()));
             batch.clear();
             writer.publish();
             applied = new Applied(last.index(), writer.view().revision());
@@ -257,7 +266,7 @@ public final class Applier implements StateMachine {
                 WriteBatch own = new WriteBatch();
                 change.accept(own);
                 if (own.size() > 0) {
-                    engine.write(own, waits.applied());
+                    engine.write(own, Math.max(markMin, waits.applied()));
                 }
                 memory.measure();
                 return true;
@@ -307,12 +316,26 @@ public final class Applier implements StateMachine {
 
     @Override
     public void installSnapshot(Snapshot snapshot) {
+        install(snapshot.mark(), () -> transfer.install(snapshot));
+    }
+
+    /** Replaces the state by verified {@link StoreStreams rows}, which may be those of an earlier entry. */
+    public void installRows(SnapshotMark snapshot, InputStream rows) {
+        install(snapshot, () -> {
+            markMin = Math.max(markMin, Math.max(waits.applied(), snapshot.index()));
+            transfer.replace(() -> StoreStreams.install(rows, engine, snapshot, markMin));
+            sums.restartAt(snapshot.index());
+            leaders.firstEntryApplied(snapshot.term());
+        });
+    }
+
+    private void install(SnapshotMark snapshot, Runnable replacement) {
         synchronized (installLock) {
             installing = true;
         }
         try {
             synchronized (this) {
-                transfer.install(snapshot);
+                replacement.run();
                 memory.measure();
                 appliedTerm = snapshot.term();
                 waits.advance(snapshot.index());

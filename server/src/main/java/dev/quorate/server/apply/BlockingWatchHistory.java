@@ -2,6 +2,7 @@
 package dev.quorate.server.apply;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.mvcc.ChangeVisitor;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.mvcc.StoreReplacedException;
@@ -18,25 +19,39 @@ import org.jspecify.annotations.Nullable;
 public final class BlockingWatchHistory implements WatchHistory {
     private final MvccStore store;
     private final WatchHistory history;
+    private volatile long floor = -1;
 
     public BlockingWatchHistory(MvccStore store) {
         this.store = store;
         this.history = WatchHistory.of(store);
     }
 
+    /**
+     * Treats all revisions so far as compacted, and the next one too, because the log has lost some of them. Returns
+     * the revision that watches see until the store has passed it.
+     */
+    public long disown() {
+        long next = revision() + 2;
+        floor = next;
+        return next;
+    }
+
     @Override
     public long revision() {
-        return history.revision();
+        return Math.max(floor, history.revision());
     }
 
     @Override
     public long compactRevision() {
-        return history.compactRevision();
+        return Math.max(floor, history.compactRevision());
     }
 
     @Override
     public void changes(long fromMain, long toMain, ChangeVisitor visitor) {
         blockWhileReplaced(() -> {
+            if (fromMain < floor) {
+                throw EtcdError.COMPACTED.exception();
+            }
             history.changes(fromMain, toMain, visitor);
             return true;
         });
@@ -44,7 +59,7 @@ public final class BlockingWatchHistory implements WatchHistory {
 
     @Override
     public @Nullable Bytes recordAt(Bytes key, long main) {
-        return this.<@Nullable Bytes>blockWhileReplaced(() -> history.recordAt(key, main));
+        return this.<@Nullable Bytes>blockWhileReplaced(() -> main < floor ? null : history.recordAt(key, main));
     }
 
     private <T extends @Nullable Object> T blockWhileReplaced(Supplier<T> read) {

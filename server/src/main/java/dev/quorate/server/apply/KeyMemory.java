@@ -81,7 +81,7 @@ public final class KeyMemory {
     }
 
     /** Returns the part of the share for the rows of an engine in memory. A larger quota is beyond the budget. */
-    static long rowBytesMax(MemoryShare keys) {
+    public static long rowBytesMax(MemoryShare keys) {
         return keys.limitBytes() / 4 * 3;
     }
 

@@ -118,7 +118,7 @@ public record MemberState(
                 lessor,
                 membership,
                 new AlarmStore(storedAlarms(engine)),
-                restoreAuth(engine, settings.auth()),
+                restoreAuth(engine, settings.auth(), settings.sharedLog()),
                 cause -> {
                     if (ChecksumException.isIn(cause) && settings.isReplaceable()) {
                         environment.faults().fail(cause);
@@ -161,11 +161,12 @@ public record MemberState(
         return membership;
     }
 
-    private static AuthStore restoreAuth(StorageEngine engine, AuthConfig config) {
+    private static AuthStore restoreAuth(StorageEngine engine, AuthConfig config, boolean hashesTokens) {
         long ttlNanos = config.simpleTokenTtl().toNanos();
         SimpleTokens tokens = new SimpleTokens(
                 ttlNanos > 0 ? ttlNanos : AuthConfig.DEFAULTS.simpleTokenTtl().toNanos(),
-                config.tokenType().equals("simple") ? SIMPLE_TOKENS_MAX : 0);
+                config.tokenType().equals("simple") ? SIMPLE_TOKENS_MAX : 0,
+                hashesTokens);
         AuthStore auth = new AuthStore(engine, tokens);
         WriteBatch first = new WriteBatch();
         auth.begin(first);

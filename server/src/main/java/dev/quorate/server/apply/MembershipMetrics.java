@@ -28,7 +28,8 @@ final class MembershipMetrics {
     /** Registers the gauges of new members and of a new cluster version. */
     void registerNew() {
         for (Member member : membership.members()) {
-            if (registeredMembers.add(member.id())) {
+            // The instances of a shared log are no peers, and each process has a new ID.
+            if (!member.peerUrls().isEmpty() && registeredMembers.add(member.id())) {
                 metrics.gauge(
                         "etcd_network_known_peers",
                         "The current number of known peers.",

@@ -213,6 +213,15 @@ public final class SnapshotTransfer {
         log("applied snapshot", before, snapshot);
     }
 
+    /** Runs a task that replaces all rows, and reads the state from them. */
+    void replace(Runnable rows) {
+        state.store().writer().replace(() -> {
+            rows.run();
+            state.reload();
+        });
+        onInstalled.run();
+    }
+
     private static void log(String event, long before, Snapshot snapshot) {
         LOG.atInfo()
                 .addKeyValue("current-applied-index", before)

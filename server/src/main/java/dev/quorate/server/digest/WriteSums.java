@@ -5,6 +5,7 @@ import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.schema.Buckets;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.apiguardian.api.API;
@@ -13,8 +14,8 @@ import org.apiguardian.api.API;
  * A running checksum of the rows that entries have written, with its value after some entries: the marks. Two marks
  * differ by the checksum of the entries between them, so members can compare a range wherever they began to count.
  *
- * <p>Any change of what is summed, or of how the covered rows are encoded, needs a new {@link WriteComparison#CALL}.
- * Only the apply thread adds; any thread may read.
+ * <p>Any change of what is summed, or of how the covered rows are encoded, needs a new {@link WriteComparison#CALL},
+ * and a new format of the shared log. Only the apply thread adds; any thread may read.
  */
 @API(status = API.Status.INTERNAL)
 public final class WriteSums {
@@ -55,7 +56,7 @@ public final class WriteSums {
     }
 
     /** Drops all marks, and counts from an entry on. */
-    synchronized void restartAt(long index) {
+    public synchronized void restartAt(long index) {
         first = index;
         mark(index, 0);
     }
@@ -66,6 +67,13 @@ public final class WriteSums {
         if (index % stride == 0) {
             strides[(int) (index / stride % strides.length)] = sum;
         }
+    }
+
+    /** Returns the mark of an entry; empty unless it is among the last ones. */
+    public synchronized OptionalLong markAt(long index) {
+        return index >= first && index <= last && index > last - recent.length
+                ? OptionalLong.of(recent[(int) (index % recent.length)])
+                : OptionalLong.empty();
     }
 
     synchronized long last() {

@@ -50,6 +50,7 @@ public final class LinearizableReads {
     private final Metrics.Counter failed;
     private final FaultHandler faults;
     private final ThreadLocal<@Nullable LoopReads> loops = ThreadLocal.withInitial(this::readsOfThisLoop);
+    private volatile boolean suspended;
 
     public LinearizableReads(Consensus consensus, AppliedWaits waits, MvccStore store, Environment environment) {
         Metrics metrics = environment.metrics();
@@ -66,6 +67,11 @@ public final class LinearizableReads {
                 "The total number of pending read indexes not in sync with leader's or timed out read index requests.");
         this.failed = metrics.counter(
                 "etcd_server_read_indexes_failed_total", "The total number of failed read indexes seen.");
+    }
+
+    /** While the store has data of a lost history, or is loaded after a loss, reads fail with {@code NO_LEADER}. */
+    public void suspend(boolean now) {
+        suspended = now;
     }
 
     /**
@@ -210,6 +216,9 @@ public final class LinearizableReads {
                 return;
             }
             try {
+                if (suspended && (request != null || pool == null)) { // a snapshot can still save the data
+                    throw EtcdError.NO_LEADER.exception();
+                }
                 response.complete(measured ? diskWaits.measure(read) : read.get());
             } catch (StoreReplacedException e) {
                 store.whenReadable().whenComplete((done, failure) -> {

@@ -264,9 +264,18 @@ public final class Proposals {
     /** Fails all pending and all future proposals. */
     public void stop() {
         stopped = true;
+        failAll(EtcdError.STOPPED);
+    }
+
+    /** Fails all pending proposals with an unknown outcome. */
+    public void abandon() {
+        failAll(EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST);
+    }
+
+    private void failAll(EtcdError error) {
         pending.forEach((id, proposal) -> {
             if (pending.remove(id, proposal)) {
-                proposal.completeExceptionally(EtcdError.STOPPED.exception());
+                proposal.completeExceptionally(error.exception());
             }
         });
     }

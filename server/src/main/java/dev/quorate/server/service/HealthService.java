@@ -3,6 +3,7 @@ package dev.quorate.server.service;
 
 import dev.quorate.alarm.AlarmStore;
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Health;
 import dev.quorate.api.model.AlarmMember;
@@ -105,7 +106,12 @@ final class HealthService implements Health {
                 .serializable(serializable)
                 .build());
         if (serializable) {
-            return read;
+            // A member that waits for its database is alive.
+            return read.thenAccept(done -> {})
+                    .exceptionallyCompose(failure -> EtcdException.causeOf(failure) instanceof EtcdException known
+                                    && known.is(EtcdError.NO_LEADER)
+                            ? CompletableFuture.completedFuture(null)
+                            : CompletableFuture.failedFuture(failure));
         }
         return read.thenCompose(done -> clientPortsOpen.get()).thenAccept(open -> {
             if (!open) {

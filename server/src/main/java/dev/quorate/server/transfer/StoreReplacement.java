@@ -35,11 +35,13 @@ public final class StoreReplacement {
 
     private final StorageEngine engine;
     private final SnapshotMark snapshot;
+    private final long mark;
     private final LongConsumer progress;
     private final WriteBatch batch = new WriteBatch();
     private long writtenBytes;
 
-    private StoreReplacement(StorageEngine engine, SnapshotMark snapshot, LongConsumer progress) {
+    private StoreReplacement(StorageEngine engine, SnapshotMark snapshot, long mark, LongConsumer progress) {
+        this.mark = mark;
         this.engine = engine;
         this.snapshot = snapshot;
         this.progress = progress;
@@ -72,8 +74,12 @@ public final class StoreReplacement {
 
     /** Removes the applied index from the store. The caller takes each bucket, and then calls {@link #complete}. */
     static StoreReplacement begin(StorageEngine engine, SnapshotMark snapshot, LongConsumer progress) {
+        return begin(engine, snapshot, snapshot.index(), progress);
+    }
+
+    static StoreReplacement begin(StorageEngine engine, SnapshotMark snapshot, long mark, LongConsumer progress) {
         engine.writeStamp(Bytes.EMPTY); // also before the store is opened: no saved index describes the new rows
-        StoreReplacement rows = new StoreReplacement(engine, snapshot, progress);
+        StoreReplacement rows = new StoreReplacement(engine, snapshot, mark, progress);
         rows.batch.delete(Buckets.META, Buckets.CONSISTENT_INDEX);
         rows.write();
         return rows;
@@ -192,7 +198,7 @@ public final class StoreReplacement {
     }
 
     private void write() {
-        engine.write(batch, snapshot.index());
+        engine.write(batch, mark);
         writtenBytes += batch.sizeBytes();
         progress.accept(writtenBytes);
         batch.clear();

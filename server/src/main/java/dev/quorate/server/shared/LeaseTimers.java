@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.shared;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.DurationText;
+import dev.quorate.lease.Lessor;
+import dev.quorate.log.Logs;
+import dev.quorate.server.shared.log.LogCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+
+/**
+ * Times the leases on the clock of this instance, and makes the leader's commands for them. Confined to the log's
+ * thread.
+ *
+ * <p>A timer starts when a grant or a renewal is applied, and so after its client has sent it. An overdue lease is
+ * expired only after a later append has succeeded at once, which shows that a renewal would have succeeded too.
+ */
+final class LeaseTimers {
+    private static final Logger LOG = Logs.of(LeaseTimers.class);
+    private static final long ELAPSE_MILLIS = 5000;
+    private static final int EXPIRIES_MAX = 500;
+    private static final int KEYS_MAX = 2000;
+
+    private final Lessor lessor;
+    private final Clock clock;
+    private final LongSupplier appliedIndex;
+    private final List<Bytes> overdue = new ArrayList<>();
+    private final List<Bytes> probed = new ArrayList<>(); // were overdue before the open batch
+    private final List<Bytes> due = new ArrayList<>();
+    private LeaseAges ages = new LeaseAges();
+    private long markIndex; // was applied at markNanos; no time since then is in the log
+    private long markNanos;
+
+    LeaseTimers(Lessor lessor, Clock clock, LongSupplier appliedIndex) {
+        this.lessor = lessor;
+        this.clock = clock;
+        this.appliedIndex = appliedIndex;
+    }
+
+    LeaseAges ages() {
+        return ages;
+    }
+
+    /** Called when a snapshot has replaced the leases. They have no timers until {@link #start}. */
+    void restore(LeaseAges restored) {
+        ages = restored;
+        discard();
+    }
+
+    void start() {
+        lessor.prolong(clock.monotonicNanos(), ages::remainingMillis);
+        mark(appliedIndex.getAsLong());
+    }
+
+    private void mark(long index) {
+        markIndex = index;
+        markNanos = clock.monotonicNanos();
+    }
+
+    private void discard() {
+        overdue.clear();
+        probed.clear();
+        due.clear();
+    }
+
+    void renew(long id, long index) {
+        if (lessor.restart(id, clock.monotonicNanos())) {
+            ages.touch(id, index);
+        }
+    }
+
+    void elapse(long since, long millis, long index) {
+        ages.elapse(since, millis, index);
+        mark(index);
+    }
+
+    void outage(long index) {
+        ages.outage(index);
+        mark(index);
+        giveGrace();
+    }
+
+    private void giveGrace() {
+        discard();
+        if (lessor.isPrimary()) {
+            lessor.prolong(clock.monotonicNanos(), (id, ttlSeconds) -> LeaseAges.graceMillis(ttlSeconds));
+        }
+    }
+
+    boolean check() {
+        if (overdue.isEmpty()) {
+            long index = appliedIndex.getAsLong();
+            lessor.expired(clock.monotonicNanos(), EXPIRIES_MAX, KEYS_MAX)
+                    .ids()
+                    .forEach(id -> overdue.add(LogCommand.EXPIRE.entry(id, index)));
+        }
+        return !overdue.isEmpty();
+    }
+
+    List<Bytes> commands(boolean leaving) {
+        List<Bytes> commands = new ArrayList<>(due);
+        due.clear();
+        probed.addAll(overdue);
+        overdue.clear();
+        long millis = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - markNanos);
+        if ((leaving || millis >= ELAPSE_MILLIS) && lessor.size() > 0) {
+            commands.add(LogCommand.ELAPSE.entry(markIndex, millis));
+        }
+        return commands;
+    }
+
+    boolean appended(long stalledNanos, boolean outage, boolean leads) {
+        if (stalledNanos > 0 || !leads) {
+            discard(); // the lessor returns overdue leases again
+        }
+        if (stalledNanos > 0) {
+            markNanos += Math.min(stalledNanos, clock.monotonicNanos() - markNanos);
+            lessor.extend(clock.monotonicNanos(), stalledNanos);
+        }
+        if (outage && lessor.size() > 0) {
+            giveGrace();
+            if (leads) {
+                LOG.atWarn()
+                        .addKeyValue("outage", DurationText.format(stalledNanos))
+                        .log("extended the leases, because they could not be renewed through the database");
+                due.add(LogCommand.OUTAGE.entry());
+            }
+        }
+        due.addAll(probed);
+        probed.clear();
+        return !due.isEmpty() || !overdue.isEmpty();
+    }
+}

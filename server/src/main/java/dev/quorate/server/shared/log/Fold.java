@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.shared.log;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
+import dev.quorate.raft.spi.SharedLog.Position;
+import dev.quorate.raft.spi.SharedLog.Row;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntConsumer;
+
+/**
+ * Turns rows into entries, terms and the list of instances. It is a pure function of the rows, so all instances agree,
+ * and the database knows nothing of this.
+ */
+final class Fold {
+    private static final long MICROS_OF_2020 = 1_577_836_800_000_000L;
+    private static final int MICROS_PER_REVISION = 10;
+    private static final int IDENTITIES_MAX = 32;
+    /** The space that the database needs for a row, beside its data. */
+    private static final int ROW_BYTES = 160;
+
+    /** A present instance, with the sequence number, the applied row and the clock of its last batch. */
+    record Instance(long session, long capacity, long sequence, long row, long clockMicros) {}
+
+    final Map<Long, Instance> instances = new TreeMap<>();
+    /** The last identities of the database, the current one last. */
+    final ArrayDeque<String> identities = new ArrayDeque<>();
+
+    Position position = Position.ORIGIN;
+    long index;
+    long term;
+    long leader;
+    /** The size of all rows since the store's creation. */
+    long bytes;
+    /** Added to the clock's revision, if an import was ahead of it. */
+    long revisionOffset;
+
+    private long quota;
+
+    /** Returns whether a batch is neither a repetition, nor from an instance that has been dropped since. */
+    boolean counts(Batch batch) {
+        Instance writer = instances.get(batch.writer());
+        return batch.session() == 0
+                || (writer != null && writer.session == batch.session() && batch.sequence() > writer.sequence);
+    }
+
+    /**
+     * Takes the next row.
+     *
+     * @param fenced gets the position of each item of a past term
+     */
+    void next(Row row, Batch batch, List<Entry> entries, IntConsumer fenced) {
+        position = row.position();
+        bytes += ROW_BYTES + row.data().length();
+        if (!counts(batch)) {
+            return;
+        }
+        for (int i = 0; i < batch.items().size(); i++) {
+            Batch.Item item = batch.items().get(i);
+            boolean entitled = batch.writer() == leader || item.type() == Batch.Type.CLAIM;
+            if (item.term() != 0 && (item.term() != term || !entitled)) {
+                fenced.accept(i);
+                continue;
+            }
+            switch (item.type()) {
+                case COMMAND -> add(item.data(), entries);
+                case HELLO -> hello(batch, Batch.Hello.decode(item.data()), entries);
+                case CLAIM -> lead(batch.writer(), entries);
+                case DROP -> drop(new Fields(item.data()).number(), entries);
+            }
+        }
+        Batch.Progress progress = batch.progress();
+        instances.computeIfPresent(
+                batch.writer(),
+                (id, old) -> new Instance(
+                        old.session,
+                        old.capacity,
+                        Math.max(old.sequence, batch.sequence()),
+                        progress.row(),
+                        progress.clockMicros()));
+    }
+
+    private void add(Bytes data, List<Entry> entries) {
+        entries.add(new Entry(term, ++index, EntryType.NORMAL, data));
+    }
+
+    private void lead(long id, List<Entry> entries) {
+        leader = id;
+        term++;
+        add(Bytes.EMPTY, entries);
+    }
+
+    private void hello(Batch batch, Batch.Hello hello, List<Entry> entries) {
+        if (leader == 0) {
+            lead(batch.writer(), entries);
+        }
+        boolean changed = !hello.identity().equals(identities.peekLast());
+        boolean raises = changed && (hello.firstRaise() || !identities.isEmpty());
+        if (raises || hello.floor() != 0) {
+            add(
+                    LogCommand.RAISE.entry(revisionAt(batch.progress().clockMicros()), hello.floor(), raises ? 1 : 0),
+                    entries);
+        }
+        if (changed) {
+            identities.add(hello.identity());
+            if (identities.size() > IDENTITIES_MAX) {
+                identities.remove();
+            }
+        }
+        if (!instances.containsKey(batch.writer())) {
+            instances.put(
+                    batch.writer(), new Instance(position.row(), hello.limits().capacity(), 0, 0, 0));
+            quota = quotaWith(hello.limits());
+            add(LogCommand.JOIN.entry(hello.member()), entries);
+        }
+    }
+
+    /** The chores of a leader that leaves pass to the instance that was last seen. */
+    private void drop(long id, List<Entry> entries) {
+        if (instances.remove(id) == null) {
+            return;
+        }
+        add(LogCommand.LEAVE.entry(id), entries);
+        if (id == leader) {
+            leader = 0;
+            instances.entrySet().stream()
+                    .max(Comparator.comparingLong(one -> one.getValue().row))
+                    .ifPresent(next -> lead(next.getKey(), entries));
+        }
+    }
+
+    /** Returns the revision of a raise at a time of the database's clock. */
+    long revisionAt(long clockMicros) {
+        return (clockMicros - MICROS_OF_2020) / MICROS_PER_REVISION + revisionOffset;
+    }
+
+    /** Returns the quota after an instance with these limits has joined. */
+    long quotaWith(Replica.Limits limits) {
+        if (limits.configured() != 0) {
+            return limits.configured();
+        }
+        return quota == 0 ? limits.initial() : quota;
+    }
+
+    /** Returns the quota that is enforced. A larger one waits until the instances that cannot hold it have left. */
+    long quota() {
+        long least = quota == 0 ? Long.MAX_VALUE : quota;
+        for (Instance instance : instances.values()) {
+            least = Math.min(least, instance.capacity);
+        }
+        return least;
+    }
+
+    Bytes encode() {
+        ProtoWriter out = Fields.of(position.row()).bytesAlways(2, position.link());
+        Fields.add(out, index, term, leader, bytes, revisionOffset, quota, identities.size());
+        identities.forEach(identity -> out.stringAlways(2, identity));
+        instances.forEach(
+                (id, one) -> Fields.add(out, id, one.session, one.capacity, one.sequence, one.row, one.clockMicros));
+        return out.toBytes();
+    }
+
+    void restore(Bytes encoded) {
+        Fields in = new Fields(encoded);
+        position = new Position(in.number(), in.bytes());
+        index = in.number();
+        term = in.number();
+        leader = in.number();
+        bytes = in.number();
+        revisionOffset = in.number();
+        quota = in.number();
+        identities.clear();
+        for (long left = in.number(); left > 0; left--) {
+            identities.add(in.bytes().toUtf8());
+        }
+        instances.clear();
+        while (in.hasMore()) {
+            instances.put(in.number(), new Instance(in.number(), in.number(), in.number(), in.number(), in.number()));
+        }
+    }
+}

@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.shared.log;
+
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.raft.spi.Random;
+import dev.quorate.raft.spi.SharedLogException;
+import dev.quorate.raft.spi.SharedLogException.Kind;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One kind of call to the database: one at a time, with a growing pause after failures. Confined to the loop. */
+final class Lane {
+    private static final long PAUSE_NANOS_MIN = Loop.SECOND / 100;
+    private static final long PAUSE_NANOS_MAX = Loop.SECOND / 2;
+    private static final long UNAVAILABLE_NANOS = 3 * Loop.SECOND;
+
+    private final Loop loop;
+    private final Random random;
+    private boolean busy;
+    private boolean obsolete;
+    private long pauseNanos;
+    private long sinceNanos; // of the first call after the last success
+    private @Nullable SharedLogException failure;
+
+    Lane(Loop loop, Random random) {
+        this.loop = loop;
+        this.random = random;
+    }
+
+    boolean isFree() {
+        return !busy;
+    }
+
+    /** Returns the failure of the last call, or null. */
+    @Nullable
+    SharedLogException failure() {
+        return failure;
+    }
+
+    /** Returns why the calls do not succeed, unless that has only just begun and may pass. */
+    @Nullable
+    SharedLogException trouble() {
+        boolean lasts = (busy || failure != null) && loop.now() - sinceNanos > UNAVAILABLE_NANOS;
+        if (failure != null) {
+            return lasts || failure.kind() == Kind.UNUSABLE ? failure : null;
+        }
+        return lasts
+                ? new SharedLogException(
+                        Kind.UNAVAILABLE, "the database does not answer", ProblemCode.DATABASE_UNAVAILABLE.remedy())
+                : null;
+    }
+
+    /** Ignores the result of the pending call, which may come from a history that has ended. */
+    void discard() {
+        obsolete = true;
+    }
+
+    /** @param then takes the result, and may fail the call with a {@link SharedLogException} */
+    <T> void await(CompletableFuture<T> call, Consumer<? super T> then) {
+        busy = true;
+        obsolete = false;
+        sinceNanos = failure == null ? loop.now() : sinceNanos;
+        var unused = call.whenComplete((result, thrown) -> loop.submit(0, () -> {
+            try {
+                if (thrown != null) {
+                    Throwable cause = EtcdException.causeOf(thrown);
+                    throw cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
+                } else if (!obsolete) {
+                    then.accept(result);
+                    failure = null;
+                    pauseNanos = 0;
+                }
+                busy = false;
+            } catch (SharedLogException e) {
+                failure = e;
+                pauseNanos = Math.min(PAUSE_NANOS_MAX, Math.max(PAUSE_NANOS_MIN, 2 * pauseNanos));
+                loop.submit(pauseNanos + random.nextInt((int) pauseNanos), () -> busy = false);
+            }
+        }));
+    }
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.shared.log;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.bytes.MalformedProtoException;
+import dev.quorate.raft.spi.SharedLog.StoredSnapshot;
+
+/**
+ * Describes the content of a snapshot: the length of the fold's state (4 bytes), that state, and the replica's.
+ *
+ * @param logBytes {@link Fold#bytes} at the snapshot
+ * @param digest the link that results if the parts follow the snapshot's position like rows
+ */
+record Manifest(long logBytes, long sizeBytes, Bytes digest) {
+    Bytes encode() {
+        return Fields.of(Batch.FORMAT, logBytes, sizeBytes)
+                .bytesAlways(2, digest)
+                .toBytes();
+    }
+
+    /** A malformed manifest gets a digest that no content has. */
+    static Manifest of(StoredSnapshot snapshot) {
+        try {
+            Fields in = new Fields(snapshot.manifest());
+            Batch.requireFormat(in.number());
+            return new Manifest(in.number(), in.number(), in.bytes());
+        } catch (MalformedProtoException e) {
+            return new Manifest(0, 0, Bytes.EMPTY);
+        }
+    }
+}

@@ -1,0 +1,518 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.shared.log;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
+import dev.quorate.raft.spi.Consensus.DropReason;
+import dev.quorate.raft.spi.ConsensusListener;
+import dev.quorate.raft.spi.ConsensusStatus;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.SharedLog;
+import dev.quorate.raft.spi.SharedLog.Match;
+import dev.quorate.raft.spi.SharedLog.Position;
+import dev.quorate.raft.spi.SharedLog.Row;
+import dev.quorate.raft.spi.SharedLog.Server;
+import dev.quorate.raft.spi.SharedLog.Tail;
+import dev.quorate.raft.spi.SharedLogException;
+import dev.quorate.raft.spi.SharedLogException.Kind;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The protocol of one instance. Confined to the {@link Loop}, except for the status and the problems.
+ *
+ * <pre>
+ * load a snapshot ──► catch up ──► append a hello, and apply it ──► joined: append batches, confirm reads
+ *        ▲               ▲───────────── a new identity, or dropped ───┤
+ *        └─────────────────────── the last row is lost or truncated ──┘
+ * </pre>
+ */
+final class Participant implements SnapshotLoader.Host {
+    private static final Logger LOG = Logs.of(Participant.class);
+    private static final long LEADER_HEARTBEAT_NANOS = 2 * Loop.SECOND;
+    private static final long HEARTBEAT_NANOS = 10 * Loop.SECOND;
+    /** A deposed primary may still answer queries. Only an append shows that a server is the primary. */
+    private static final long CONFIRMATION_NANOS = 15 * Loop.SECOND;
+
+    private static final long OUTAGE_NANOS = 2 * Loop.SECOND;
+    private static final long LOSS_REPORT_NANOS = TimeUnit.MINUTES.toNanos(15);
+    private static final long CLOCK_TOLERANCE_MICROS = TimeUnit.MINUTES.toMicros(1);
+    private static final int APPLIED_ENTRIES_MAX = 256;
+    private static final int REPLACED_MAX = 256;
+
+    final CompletableFuture<Void> ready = new CompletableFuture<>();
+    final CompletableFuture<Void> left = new CompletableFuture<>();
+
+    private final long self;
+    private final SharedLog log;
+    private final Replica replica;
+    private final ConsensusListener listener;
+    private final boolean firstRaise;
+    private final Loop loop;
+    private final Outbox outbox;
+    private final PendingReads reads;
+    private final Fold fold = new Fold();
+    private final Presence presence;
+    private final SnapshotLoader loader;
+    private final SnapshotKeeper keeper;
+    private final Lane queries;
+    private final Lane appends;
+    private final Set<String> replaced = new LinkedHashSet<>();
+    private volatile ConsensusStatus status;
+    private volatile List<Problem> problems = List.of();
+
+    private Server server = new Server("", 0);
+    private String verifiedIdentity = ""; // of the last server that had the last applied row
+    private boolean loading = true;
+    private boolean serving; // it has joined since the last load
+    private boolean leaving;
+    private long floor; // until a raise above this revision, the replica is suspended
+    private @Nullable Problem loss;
+    private long lossNanos;
+
+    // These hold for one identity and one load.
+    private long head = Long.MAX_VALUE;
+    private long helloRow; // 0 until a hello is confirmed
+    private long confirmedRow; // of the last own append that has succeeded
+    private boolean blocked; // the next row is an own one that no append has confirmed
+
+    private long confirmedNanos; // when that append was sent
+    private long appendDueNanos; // since when an append should have succeeded
+    private long currentNanos; // all rows that were durable at this time are applied
+    private long hintedRow;
+    private boolean hintsWork;
+    private boolean pollDue;
+    private boolean appendDue;
+
+    Participant(
+            long self, SharedConsensus.Ports ports, LogOptions options, Loop loop, Outbox outbox, PendingReads reads) {
+        this.self = self;
+        this.loop = loop;
+        this.outbox = outbox;
+        this.reads = reads;
+        log = ports.log();
+        replica = ports.replica();
+        listener = ports.listener();
+        firstRaise = options.firstRaise();
+        presence = new Presence(self, fold);
+        loader = new SnapshotLoader(log, fold, replica, ports.spool(), this);
+        keeper = new SnapshotKeeper(log, fold, replica, options, ports.random(), loop);
+        queries = new Lane(loop, ports.random());
+        appends = new Lane(loop, ports.random());
+        status = new ConsensusStatus(self, 0, 0, 0, 0, 0);
+        currentNanos = loop.now();
+        appendDueNanos = currentNanos;
+    }
+
+    ConsensusStatus status() {
+        return status;
+    }
+
+    List<Problem> problems() {
+        return problems;
+    }
+
+    void hinted(long row) {
+        hintsWork = true;
+        hintedRow = Math.max(hintedRow, row);
+    }
+
+    void leave() {
+        leaving = true;
+    }
+
+    void close() {
+        keeper.reset();
+        outbox.settle();
+        left.complete(null);
+    }
+
+    void tick() {
+        long now = loop.now();
+        pollDue |= !hintsWork || hintedRow > row() || now - currentNanos >= Loop.SECOND;
+        presence.forgetAbsent();
+        if (isJoined()) {
+            appendDue |= now - confirmedNanos >= heartbeatNanos()
+                    || !presence.dueItems(currentNanos).isEmpty();
+            appendDue |= leads() && replica.checkLeases();
+        }
+        problems = findProblems(now);
+    }
+
+    private long row() {
+        return fold.position.row();
+    }
+
+    private boolean leads() {
+        return fold.leader == self;
+    }
+
+    private long heartbeatNanos() {
+        return leads() ? LEADER_HEARTBEAT_NANOS : HEARTBEAT_NANOS;
+    }
+
+    /** Returns whether the own hello under the current identity is applied, and with it any raise that was due. */
+    private boolean isJoined() {
+        return helloRow != 0 && row() >= helloRow && fold.instances.containsKey(self);
+    }
+
+    private boolean mayConfirmReads() {
+        return isJoined() && loop.now() - confirmedNanos <= CONFIRMATION_NANOS;
+    }
+
+    /** Makes the calls that are due. */
+    void work() {
+        if (isJoined() && !serving) {
+            serving = true;
+            floor = 0;
+            presence.inherit(server.clockMicros(), loop.now());
+            replica.resume(fold.quota());
+        }
+        publishStatus();
+        if (isJoined()) {
+            ready.complete(null);
+            reads.confirm(row(), fold.index);
+        }
+        SharedLogException failure = queries.failure();
+        boolean writes = !loading && (failure == null || failure.kind() != Kind.UNUSABLE);
+        boolean keeps = writes && isJoined() && !presence.differs() && (leads() || keeper.owesSnapshot());
+        if (keeps) {
+            keeper.step(server.identity(), loop.now());
+        } else {
+            keeper.reset();
+        }
+        if (leaving && (!writes || (!fold.instances.containsKey(self) && appends.isFree()))) {
+            left.complete(null);
+        } else if (writes && appends.isFree() && row() >= confirmedRow) {
+            appendIfDue(leaving && !outbox.hasProposals() && !(keeps && keeper.isBusy()));
+        }
+        if (queries.isFree() && loading) {
+            loader.step(queries);
+        } else if (queries.isFree() && (failure != null || isQueryDue())) {
+            query();
+        }
+    }
+
+    /** An append also returns the rows of others, so a hint waits for it. */
+    private boolean isQueryDue() {
+        boolean behind = head > row() || (hintedRow > row() && appends.isFree());
+        return pollDue || (behind && !blocked) || (reads.needQuery() && mayConfirmReads());
+    }
+
+    private void query() {
+        Position known = fold.position;
+        long sentNanos = loop.now();
+        long durableRow = confirmedRow;
+        long hinted = hintedRow;
+        pollDue = false;
+        reads.beginQuery();
+        queries.await(log.read(known), tail -> {
+            boolean same = meet(tail.server());
+            hintedRow = hintedRow == hinted ? Math.min(hinted, tail.head()) : hintedRow;
+            long index = fold.index;
+            if (same && tail.head() < durableRow) {
+                reload(tail, true);
+            } else if (take(known, tail, sentNanos) && mayConfirmReads()) {
+                reads.answered(tail.head());
+            }
+            hintsWork &= fold.index == index || hintedRow > known.row();
+        });
+    }
+
+    private void appendIfDue(boolean leaves) {
+        long now = loop.now();
+        if (!isJoined()) {
+            if (row() >= head || blocked) { // a row that is not understood must stop the instance before it writes
+                append(0, 0, List.of(hello().item()));
+            }
+            return;
+        }
+        if (!outbox.isOpen() && (appendDue || leaves || outbox.hasProposals())) {
+            List<Batch.Item> own = new ArrayList<>(presence.dueItems(currentNanos));
+            if (leads()) {
+                replica.leaseCommands(leaves)
+                        .forEach(command -> own.add(new Batch.Item(Batch.Type.COMMAND, fold.term, command)));
+            }
+            if (leaves) {
+                own.add(Batch.Item.drop(self, 0));
+            }
+            outbox.open(own, now);
+        }
+        if (outbox.isOpen()) {
+            append(Objects.requireNonNull(fold.instances.get(self)).session(), outbox.sequence(), outbox.items(now));
+        }
+    }
+
+    private Batch.Hello hello() {
+        Replica.Limits limits = replica.limits();
+        if (ready.isDone()) { // only a startup changes the quota
+            limits = new Replica.Limits(
+                    0, limits.configured() == 0 ? limits.initial() : limits.configured(), limits.capacity());
+        } else {
+            SnapshotLoader.requireCapacity(replica, "the quota of the store has", fold.quotaWith(limits), 1);
+        }
+        return new Batch.Hello(server.identity(), floor, firstRaise, limits, replica.memberRecord());
+    }
+
+    private void append(long session, long sequence, List<Batch.Item> items) {
+        Position known = fold.position;
+        long sentNanos = loop.now();
+        appendDueNanos = sentNanos - appendDueNanos < 0 ? sentNanos : appendDueNanos;
+        var progress = new Batch.Progress(
+                known.row(), fold.index, replica.sumAt(fold.index).orElseThrow(), server.clockMicros());
+        Bytes data = new Batch(self, session, sequence, progress, items).encode();
+        appends.await(log.append(server.identity(), known, data, !items.isEmpty()), tail -> {
+            long tookNanos = loop.now() - appendDueNanos;
+            boolean confirmed = meet(tail.server()) && tail.appended() != 0;
+            if (confirmed) {
+                confirmedRow = tail.appended();
+                confirmedNanos = sentNanos;
+                helloRow = session == 0 ? confirmedRow : helloRow;
+            }
+            if (take(known, tail, sentNanos) && confirmed) {
+                appended(tookNanos);
+            }
+        });
+    }
+
+    private void appended(long tookNanos) {
+        boolean outage = tookNanos > OUTAGE_NANOS;
+        if (outage) {
+            presence.excuseAll(loop.now());
+        }
+        appendDue = serving
+                && replica.appended(outage || appends.failure() != null ? Math.max(1, tookNanos) : 0, outage, leads());
+        appendDueNanos = loop.now() + heartbeatNanos();
+    }
+
+    /** Takes note of the server that has answered. Returns whether it has the same identity as before. */
+    private boolean meet(Server answering) {
+        if (answering.identity().equals(server.identity())) {
+            server = answering;
+            return true;
+        }
+        if (!server.identity().isEmpty()) {
+            log.reconnect(); // other connections may lead to another server
+            if (replaced.contains(answering.identity()) || fold.identities.contains(answering.identity())) {
+                throw new SharedLogException(
+                        Kind.UNUSABLE,
+                        "a database server has answered that another one had replaced, so two servers may act as the primary",
+                        "let the URL lead only to the current primary. If the former one is meant to be the primary again, restart it");
+            }
+            replaced.addAll(fold.identities);
+            replaced.add(server.identity());
+            while (replaced.size() > REPLACED_MAX) {
+                replaced.remove(replaced.iterator().next());
+            }
+            LOG.warn(
+                    "the database was restarted, restored or replaced, so the revision is raised and watches end as compacted");
+        }
+        server = answering;
+        presence.excuseAll(loop.now());
+        beginAgain();
+        return false;
+    }
+
+    private void beginAgain() {
+        queries.discard();
+        appends.discard();
+        keeper.reset();
+        reads.forgetAnswers();
+        head = Long.MAX_VALUE;
+        helloRow = 0;
+        confirmedRow = 0;
+        hintedRow = 0;
+        blocked = false;
+    }
+
+    /** Applies the new rows of an answer. Returns false if it does not continue the position that the call had. */
+    private boolean take(Position known, Tail tail, long sentNanos) {
+        if (tail.match() != Match.PRESENT) {
+            if (tail.match() == Match.LOST || known.equals(fold.position)) {
+                reload(tail, tail.match() == Match.LOST);
+            }
+            return false;
+        }
+        Position last = known;
+        for (Row row : tail.rows()) {
+            last = last.next(row.data());
+            if (!last.equals(row.position())) {
+                throw Batch.corrupt("row " + last.row() + " of the log was changed or deleted");
+            }
+        }
+        if (tail.rows().isEmpty() && tail.head() > known.row()) {
+            throw Batch.corrupt("row " + (known.row() + 1) + " of the log was deleted");
+        }
+        head = Math.max(tail.head(), confirmedRow);
+        blocked = false;
+        if (last.row() >= row()) {
+            int applied = (int) (row() - known.row()); // from the answer to another call
+            if (applied > 0 && !tail.rows().get(applied - 1).position().equals(fold.position)) {
+                reload(tail, true);
+                return false;
+            }
+            verifiedIdentity = server.identity();
+            fold(tail.rows().subList(applied, tail.rows().size()));
+        }
+        if (row() >= tail.head() && sentNanos - currentNanos > 0) {
+            currentNanos = sentNanos;
+        }
+        return true;
+    }
+
+    private void fold(List<Row> rows) {
+        List<Batch> batches = new ArrayList<>(rows.size());
+        rows.forEach(row -> batches.add(Batch.decode(row)));
+        List<Entry> entries = new ArrayList<>();
+        int compared = 0;
+        int next = 0;
+        for (; next < rows.size(); next++) {
+            Batch batch = batches.get(next);
+            boolean own = batch.writer() == self
+                    && outbox.isOpen()
+                    && batch.sequence() == outbox.sequence()
+                    && fold.counts(batch);
+            // The row may be visible only because its wait for the standby was interrupted.
+            blocked = own && row() >= confirmedRow;
+            if (blocked) {
+                break;
+            }
+            if (entries.size() >= APPLIED_ENTRIES_MAX) {
+                apply(entries, batches.subList(compared, next));
+                entries = new ArrayList<>();
+                compared = next;
+            }
+            fold.next(rows.get(next), batch, entries, own ? outbox::fenced : item -> {});
+            if (own) {
+                outbox.settle();
+            }
+        }
+        apply(entries, batches.subList(compared, next));
+    }
+
+    private void apply(List<Entry> entries, List<Batch> batches) {
+        long now = loop.now();
+        if (fold.term != status.term()) {
+            presence.seen(fold.leader, now);
+        }
+        if (!entries.isEmpty()) {
+            publishStatus(); // responses have the term
+            replica.apply(entries, fold.quota());
+        }
+        for (Batch batch : batches) {
+            presence.seen(batch.writer(), now);
+            presence.compare(batch, replica.sumAt(batch.progress().index()));
+        }
+        if (presence.differs()) {
+            keeper.distrustKept();
+        }
+    }
+
+    /** @param lost whether rows are known to be lost; otherwise the last applied row was truncated */
+    private void reload(Tail tail, boolean lost) {
+        if (lost && ready.isDone() && floor == 0) {
+            lossNanos = loop.now();
+            loss = ProblemCode.DATABASE_LOSS.of("the database has lost at least " + Math.max(1, row() - tail.head())
+                    + " rows of the log, which this instance had applied up to row " + row() + " and revision "
+                    + replica.revision());
+        }
+        if (lost) {
+            suspend();
+        }
+        presence.forgetAbsent();
+        if (presence.differs() && ready.isDone()) {
+            throw new SharedLogException(
+                    Kind.UNUSABLE,
+                    "this instance has to load the store again, but keeps its data, which differs from another instance's",
+                    "save its data with \"quoratectl snapshot save\" if you need it, and then restart it");
+        }
+        LOG.atInfo()
+                .addKeyValue("row", row())
+                .log("the database no longer has the last applied row, so the store is loaded again");
+        loading = true;
+        serving = false;
+        beginAgain();
+        outbox.settle();
+        outbox.dropWaiting(DropReason.NO_LEADER);
+        replica.abandonProposals();
+    }
+
+    private void suspend() {
+        if (ready.isDone()) {
+            floor = replica.suspend();
+            serving = false;
+            helloRow = 0;
+        }
+    }
+
+    @Override
+    public void loading(Server answering, Position position) {
+        meet(answering);
+        if (!verifiedIdentity.equals(server.identity()) || position.row() <= row()) {
+            suspend(); // nothing shows that the snapshot continues the local state
+        }
+    }
+
+    @Override
+    public void loaded(boolean skippedCorrupt) {
+        loading = false;
+        if (skippedCorrupt) {
+            keeper.distrustKept();
+        }
+    }
+
+    private @Nullable SharedLogException trouble() {
+        SharedLogException ofQueries = queries.trouble();
+        return ofQueries != null ? ofQueries : appends.trouble();
+    }
+
+    /** An instance that cannot serve reports no leader, which health checks and clients understand. */
+    private void publishStatus() {
+        ConsensusStatus before = status;
+        long leader = serving && trouble() == null ? fold.leader : 0;
+        boolean changed = leader != before.leaderId() || fold.term != before.term();
+        if (changed || fold.index != before.lastIndex()) {
+            status = new ConsensusStatus(self, leader, fold.term, fold.index, fold.index, fold.index);
+        }
+        if (changed) {
+            listener.leaderChanged(status);
+        }
+    }
+
+    private List<Problem> findProblems(long now) {
+        List<Problem> found = new ArrayList<>();
+        SharedLogException trouble = trouble();
+        SharedLogException ofChores = keeper.trouble();
+        if (trouble != null) {
+            ProblemCode code =
+                    trouble.kind() == Kind.UNUSABLE ? ProblemCode.DATABASE_UNUSABLE : ProblemCode.DATABASE_UNAVAILABLE;
+            found.add(code.of(FailureText.of(trouble)).withRemedy(trouble.remedy()));
+        } else if (ofChores != null && leads() && !presence.differs()) {
+            found.add(ProblemCode.TASKS_FAILING
+                    .of(
+                            "snapshots",
+                            "it keeps failing to save a snapshot or to truncate the log: " + ofChores.getMessage())
+                    .withRemedy(ofChores.remedy()));
+        }
+        if (loss != null && now - lossNanos < LOSS_REPORT_NANOS) {
+            found.add(loss);
+        }
+        if (isJoined() && replica.revision() > fold.revisionAt(server.clockMicros() + CLOCK_TOLERANCE_MICROS)) {
+            found.add(
+                    ProblemCode.DATABASE_CLOCK.of(
+                            "the revision is ahead of the database's clock, so a restore or a lossy failover may repeat revisions"));
+        }
+        presence.addProblems(found);
+        return found;
+    }
+}

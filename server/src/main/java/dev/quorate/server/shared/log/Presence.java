@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.shared.log;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** What this instance has observed of the others: their silence, and their sums. No safety rests on its timeouts. */
+final class Presence {
+    private static final long TAKEOVER_NANOS = 5 * Loop.SECOND;
+    private static final long DROP_NANOS = 30 * Loop.SECOND;
+
+    private final long self;
+    private final Fold fold;
+    private final Map<Long, Long> seenNanos = new HashMap<>();
+    private final Map<Long, Long> differing = new TreeMap<>(); // to the first index with a difference
+
+    Presence(long self, Fold fold) {
+        this.self = self;
+        this.fold = fold;
+    }
+
+    void seen(long id, long now) {
+        seenNanos.put(id, now);
+    }
+
+    /** Forgets all silence, since the others could not write either. */
+    void excuseAll(long now) {
+        fold.instances.keySet().forEach(id -> seen(id, now));
+    }
+
+    /** Counts the silence before the startup by the database's clock, or short-lived instances would never see any. */
+    void inherit(long clockMicros, long now) {
+        fold.instances.forEach((id, one) -> seen(
+                id,
+                now
+                        - Math.max(
+                                0,
+                                Math.min(
+                                        2 * DROP_NANOS,
+                                        TimeUnit.MICROSECONDS.toNanos(clockMicros - one.clockMicros())))));
+    }
+
+    /** Returns the claim or the drops that are due, given that all rows up to a time are applied. */
+    List<Batch.Item> dueItems(long nanos) {
+        if (fold.leader != self) {
+            return silence(fold.leader, nanos) > TAKEOVER_NANOS
+                    ? List.of(new Batch.Item(Batch.Type.CLAIM, fold.term, Bytes.EMPTY))
+                    : List.of();
+        }
+        List<Batch.Item> drops = new ArrayList<>(0);
+        for (long id : fold.instances.keySet()) {
+            if (id != self && silence(id, nanos) > DROP_NANOS) {
+                drops.add(Batch.Item.drop(id, fold.term));
+            }
+        }
+        return drops;
+    }
+
+    private long silence(long id, long nanos) {
+        return nanos - seenNanos.computeIfAbsent(id, first -> nanos);
+    }
+
+    void compare(Batch batch, OptionalLong ownSum) {
+        if (ownSum.isEmpty() || batch.writer() == self) {
+            return;
+        }
+        if (ownSum.getAsLong() == batch.progress().sum()) {
+            differing.computeIfPresent(
+                    batch.writer(), (id, first) -> batch.progress().index() < first ? first : null);
+        } else {
+            differing.putIfAbsent(batch.writer(), batch.progress().index());
+        }
+    }
+
+    void forgetAbsent() {
+        seenNanos.keySet().retainAll(fold.instances.keySet());
+        differing.keySet().retainAll(fold.instances.keySet());
+    }
+
+    boolean differs() {
+        return !differing.isEmpty();
+    }
+
+    void addProblems(List<Problem> found) {
+        differing.forEach((id, index) -> found.add(ProblemCode.DATABASE_DIFFERS.of(
+                Long.toHexString(id),
+                "the instances " + Long.toHexString(self) + " and " + Long.toHexString(id)
+                        + " have written different data for the entries up to " + index
+                        + ", so the log is not truncated")));
+    }
+}

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.shared.log;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.raft.spi.Entry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.OptionalLong;
+import org.apiguardian.api.API;
+
+/** The local state to which a shared log is applied. Only the log's thread calls it. */
+@API(status = API.Status.INTERNAL)
+public interface Replica {
+    /**
+     * Limits of the store's size, in bytes; {@link Long#MAX_VALUE} for none.
+     *
+     * @param configured the quota that replaces the log's; 0 for none
+     * @param initial the quota of a store that has none yet
+     * @param capacity the largest quota that this instance can hold
+     */
+    record Limits(long configured, long initial, long capacity) {}
+
+    Limits limits();
+
+    /** Returns the row of this instance in the member list. */
+    Bytes memberRecord();
+
+    /** Applies one entry or more, under the quota that the log has after them. */
+    void apply(List<Entry> entries, long quotaBytes);
+
+    long revision();
+
+    /** Returns the checksum of all writes since the store's creation up to an entry; empty if it is not recent. */
+    OptionalLong sumAt(long index);
+
+    /** Returns the current state. Later entries do not change it. */
+    InputStream snapshot() throws IOException;
+
+    /** Replaces the state by a verified snapshot, which may be an earlier state. */
+    void install(long index, long term, InputStream content) throws IOException;
+
+    /** Ends all pending writes with an unknown outcome. */
+    void abandonProposals();
+
+    /** Ends all watches, and serves nothing until {@link #resume}. Returns the revision that a raise must exceed. */
+    long suspend();
+
+    /** Called when the instance has caught up and joined, after its startup and after each reload. */
+    void resume(long quotaBytes);
+
+    /** Called ten times per second on the leader. Returns whether the leases need an append now. */
+    boolean checkLeases();
+
+    /** Returns the commands on leases for the leader's next batch, which is the last one if it is leaving. */
+    List<Bytes> leaseCommands(boolean leaving);
+
+    /**
+     * Called when an own append has succeeded. Returns whether the leases need a further one.
+     *
+     * @param stalledNanos the time in which appends have failed or were overdue; usually 0
+     * @param outage whether that time was long
+     */
+    boolean appended(long stalledNanos, boolean outage, boolean leads);
+}

@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.shared.log;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.log.Logs;
+import dev.quorate.raft.spi.SharedLog;
+import dev.quorate.raft.spi.SharedLog.Catalog;
+import dev.quorate.raft.spi.SharedLog.Position;
+import dev.quorate.raft.spi.SharedLog.Server;
+import dev.quorate.raft.spi.SharedLog.StoredSnapshot;
+import dev.quorate.raft.spi.SharedLogException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Replaces the local state by the newest intact snapshot. It changes nothing until it has verified one. */
+final class SnapshotLoader {
+    private static final Logger LOG = Logs.of(SnapshotLoader.class);
+
+    /** The instance that loads. */
+    interface Host {
+        /** Called before the download of the state at a position. May throw a {@link SharedLogException}. */
+        void loading(Server server, Position position);
+
+        void loaded(boolean skippedCorrupt);
+    }
+
+    private final SharedLog log;
+    private final Fold fold;
+    private final Replica replica;
+    private final Spool spool;
+    private final Host host;
+    private final byte[] emptyStore;
+    private final Set<Long> failed = new HashSet<>();
+    private @Nullable StoredSnapshot snapshot;
+    private Position digest = Position.ORIGIN;
+    private int nextPart;
+    private boolean skipped;
+
+    /** The fold and the replica are still empty. */
+    SnapshotLoader(SharedLog log, Fold fold, Replica replica, Spool spool, Host host) {
+        this.log = log;
+        this.fold = fold;
+        this.replica = replica;
+        this.spool = spool;
+        this.host = host;
+        try (InputStream content = Fields.prefix(fold.encode(), replica.snapshot())) {
+            emptyStore = content.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Makes the next call. */
+    void step(Lane lane) {
+        StoredSnapshot chosen = snapshot;
+        if (chosen == null) {
+            lane.await(log.catalog(), this::choose);
+        } else {
+            lane.await(log.part(chosen.id(), nextPart), part -> take(chosen, part));
+        }
+    }
+
+    private void choose(Catalog catalog) {
+        skipped = false;
+        for (StoredSnapshot one : catalog.snapshots()) {
+            if (failed.contains(one.id())) { // a snapshot that was merely pruned is not listed any more
+                skipped = true;
+                continue;
+            }
+            // A store may exceed its quota somewhat.
+            requireCapacity(replica, "the store has", Manifest.of(one).sizeBytes(), 2);
+            host.loading(catalog.server(), one.position());
+            snapshot = one;
+            digest = one.position();
+            nextPart = 0;
+            return;
+        }
+        if (!catalog.hasOrigin()) {
+            failed.clear();
+            throw Batch.corrupt(
+                    "the log is truncated, and the database has no intact snapshot from which it continues");
+        }
+        host.loading(catalog.server(), Position.ORIGIN);
+        install(new ByteArrayInputStream(emptyStore));
+    }
+
+    static void requireCapacity(Replica replica, String subject, long bytes, int tolerance) {
+        long capacity = replica.limits().capacity();
+        if (bytes / tolerance > capacity) {
+            throw new IllegalArgumentException(
+                    subject + (bytes == Long.MAX_VALUE ? " no limit" : " " + bytes + " bytes")
+                            + ", but the memory of this instance holds only " + capacity
+                            + " bytes: raise the heap size, choose a storage engine on disk with --storage, or set a smaller --quota-backend-bytes that the data fits");
+        }
+    }
+
+    private void take(StoredSnapshot chosen, Bytes part) {
+        try {
+            spool.add(part);
+            digest = digest.next(part);
+            if (++nextPart < chosen.parts() && !part.isEmpty()) {
+                return;
+            }
+            snapshot = null;
+            if (digest.link().equals(Manifest.of(chosen).digest())) {
+                install(spool.open());
+            } else {
+                failed.add(chosen.id());
+            }
+            spool.clear();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot keep a downloaded snapshot", e);
+        }
+    }
+
+    private void install(InputStream content) {
+        try (content) {
+            fold.restore(Fields.readPrefix(content));
+            replica.install(fold.index, fold.term, content);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot install a snapshot", e);
+        }
+        failed.clear();
+        if (skipped) {
+            LOG.warn("skipped a corrupt snapshot in the database, and applies the log from an earlier state");
+        }
+        LOG.atInfo().addKeyValue("row", fold.position.row()).log("loaded the store from the database");
+        host.loaded(skipped);
+    }
+}
