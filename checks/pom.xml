@@ -60,6 +60,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-discovery</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-tracing</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-backup-s3</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-log-postgres</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proxy</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-bbolt</artifactId></dependency>

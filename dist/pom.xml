@@ -43,6 +43,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-discovery</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-tracing</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-backup-s3</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-log-postgres</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 
   <build>

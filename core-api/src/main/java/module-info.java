@@ -57,6 +57,7 @@ module dev.quorate.api {
             dev.quorate.client,
             dev.quorate.ctl,
             dev.quorate.library,
+            dev.quorate.log.postgres,
             dev.quorate.mvcc,
             dev.quorate.proxy,
             dev.quorate.raft.spi,

@@ -6,6 +6,7 @@ module dev.quorate.files {
 
     exports dev.quorate.files to
             dev.quorate.ctl,
+            dev.quorate.log.postgres,
             dev.quorate.raft,
             dev.quorate.security,
             dev.quorate.server,

@@ -1,0 +1,6 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/** The log of a store in PostgreSQL. Starting point: {@code PostgresDatabase}. */
+@NullMarked
+package dev.quorate.log.postgres;
+
+import org.jspecify.annotations.NullMarked;
