@@ -27,8 +27,9 @@ import dev.quorate.server.feature.Actions;
 import dev.quorate.server.feature.FeatureHost;
 import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.feature.MemberFeature.KnownCluster;
+import dev.quorate.server.feature.RaftHost;
 import dev.quorate.server.feature.RestoredMember;
-import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.runtime.StartWaits;
 import dev.quorate.server.timeline.Lineage;
 import java.io.IOException;
@@ -67,18 +68,18 @@ public final class AutopilotFeature implements MemberFeature {
 
     /** Waits until this instance has a cluster. */
     @Override
-    public void prepare(FeatureHost host) {
+    public void findCluster(FeatureHost host, RaftHost raft) {
         Actions actions = new Actions(host.metrics(), host.audit());
         Path data = config.storage().dataDir();
         DataDir.resumeReplacement(data);
-        host.checkV2Data();
+        raft.checkV2Data();
         Path spool = data.resolve("initial-snapshot.spool");
         RecoverFiles requests = new RecoverFiles(data, host.clock()::wallMillis);
         try (InstanceFolder folder =
-                new InstanceFolder(data, () -> DataDir.open(data, null)::close, new Storage(host), requests)) {
+                new InstanceFolder(data, () -> DataDir.open(data, null)::close, new Storage(raft), requests)) {
             Autopilot.Ports ports = new Autopilot.Ports(
                     folder,
-                    new Network(host),
+                    new Network(raft),
                     host.clock(),
                     host.threads().timer(),
                     new SecureRandom()::nextLong,
@@ -184,7 +185,7 @@ public final class AutopilotFeature implements MemberFeature {
         locations.close();
     }
 
-    private record Network(FeatureHost host) implements Autopilot.Network {
+    private record Network(RaftHost host) implements Autopilot.Network {
         @Override
         public CompletionStage<Bytes> ask(String url, Bytes request, long timeoutNanos) {
             return host.ask(url, Report.CALL, request, timeoutNanos);
@@ -202,9 +203,9 @@ public final class AutopilotFeature implements MemberFeature {
     }
 
     private final class Storage implements InstanceFolder.Storage {
-        private final FeatureHost host;
+        private final RaftHost host;
 
-        Storage(FeatureHost host) {
+        Storage(RaftHost host) {
             this.host = host;
         }
 

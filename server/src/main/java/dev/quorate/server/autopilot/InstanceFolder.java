@@ -18,7 +18,7 @@ import dev.quorate.server.datadir.Mounts;
 import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.datadir.RecoveredLog;
-import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.io.TimelineFile;

@@ -6,7 +6,7 @@ import dev.quorate.api.snapshot.SnapshotImage;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.server.datadir.RecoverRequests;
-import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.io.TimelineFile;
 import java.nio.file.Path;

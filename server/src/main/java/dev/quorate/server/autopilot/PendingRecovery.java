@@ -12,7 +12,7 @@ import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
-import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.timeline.Position;
 import java.util.List;
 import java.util.Objects;

@@ -37,7 +37,7 @@ import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
 import dev.quorate.server.feature.Actions;
-import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Timeline;

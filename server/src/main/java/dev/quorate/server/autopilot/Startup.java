@@ -19,7 +19,7 @@ import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.datadir.RecoverRequests.Request;
-import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.timeline.Position;
 import java.io.IOException;
 import java.io.InputStream;

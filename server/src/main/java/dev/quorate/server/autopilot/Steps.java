@@ -18,7 +18,7 @@ import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.feature.Actions;
-import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;

@@ -12,6 +12,7 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.ApiTransport;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.server.config.ClientConfig;
+import dev.quorate.server.startup.ReservedPorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -8,7 +8,6 @@ import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
-import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;
@@ -18,6 +17,7 @@ import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.feature.FeatureException;
 import dev.quorate.server.feature.MemberFeature;
+import dev.quorate.server.raft.start.RaftStartup;
 import dev.quorate.server.runtime.StartWaits;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -196,7 +196,7 @@ public final class RunningMember implements AutoCloseable {
         if (cause instanceof StorageException
                 || cause instanceof FeatureException
                 || cause instanceof SnapshotException
-                || cause instanceof WalDamagedException
+                || RaftStartup.isCorruptWal(cause)
                 || cause instanceof UncheckedIOException
                 || cause instanceof IllegalArgumentException) {
             throw new BootException(FailureText.withRemedy(cause), cause);

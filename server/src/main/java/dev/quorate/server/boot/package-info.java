@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * Starts a member: finds storage engine and transports by name, opens the data directory and starts the Raft node.
+ * Starts a member: loads its certificates, chooses and starts its log, and opens its ports.
  *
  * <p>Starting points: {@link dev.quorate.server.config.MemberConfig}, {@link dev.quorate.server.boot.RunningMember}.
  *

@@ -16,7 +16,8 @@ import org.apiguardian.api.API;
  * list, before it goes on to the next step. It stops and closes them in reverse order.
  *
  * <pre>
- * prepare ─ storage opens ─ attach ─ Raft starts ─ start ─ join ─ client ports open ─ ready … stop ─ member stops ─ close
+ * prepare ─ findCluster ─ storage opens ─ attach ─ Raft starts ─ start ─ join
+ *         ─ client ports open ─ ready … stop ─ member stops ─ close
  * </pre>
  *
  * <p>The constructor checks the settings, and writes no file. A step that throws fails the startup. One thread calls
@@ -25,12 +26,15 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public interface MemberFeature extends AutoCloseable {
+    /** Called before the storage is opened. */
+    default void prepare(FeatureHost host) {}
+
     /**
      * Called before the storage is opened. It may block for any time, if it waits through {@link FeatureHost#waits}.
      */
-    default void prepare(FeatureHost host) {}
+    default void findCluster(FeatureHost host, RaftHost raft) {}
 
-    /** Returns the cluster of this member if this feature manages the membership. Called after {@link #prepare}. */
+    /** Returns the cluster of this member if this feature manages the membership. Called after {@link #findCluster}. */
     default Optional<KnownCluster> cluster() {
         return Optional.empty();
     }

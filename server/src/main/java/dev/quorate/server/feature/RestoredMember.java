@@ -3,7 +3,7 @@ package dev.quorate.server.feature;
 
 import dev.quorate.server.app.Member;
 import dev.quorate.server.datadir.Volume;
-import dev.quorate.server.node.MemberAssembly;
+import dev.quorate.server.raft.MemberAssembly;
 import dev.quorate.server.timeline.io.TimelineExchange;
 import org.apiguardian.api.API;
 

@@ -6,7 +6,7 @@ import dev.quorate.server.feature.Actions;
 import dev.quorate.server.feature.FeatureHost;
 import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.feature.RestoredMember;
-import dev.quorate.server.node.MemberAssembly;
+import dev.quorate.server.raft.MemberAssembly;
 import dev.quorate.server.runtime.Environment;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

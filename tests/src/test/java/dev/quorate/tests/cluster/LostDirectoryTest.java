@@ -227,7 +227,7 @@ class LostDirectoryTest {
         CompletableFuture.allOf(a.ready(), b.ready()).join();
         put(a.client(), "invoice");
         b.close(); // c never starts, so a goes on confirming
-        Logger admission = (Logger) LoggerFactory.getLogger("dev.quorate.server.boot.Admission");
+        Logger admission = (Logger) LoggerFactory.getLogger("dev.quorate.server.raft.start.Admission");
         CompletableFuture<ILoggingEvent> warning = new CompletableFuture<>();
         AppenderBase<ILoggingEvent> log = new AppenderBase<>() {
             @Override

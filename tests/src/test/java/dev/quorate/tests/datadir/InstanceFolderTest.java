@@ -28,7 +28,7 @@ import dev.quorate.server.datadir.MemberCheck;
 import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.StorageEngines;
-import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.timeline.Position;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

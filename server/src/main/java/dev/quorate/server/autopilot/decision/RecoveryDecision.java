@@ -10,7 +10,7 @@ import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.digest.ComparisonRecord;
-import dev.quorate.server.node.SurvivorLog;
+import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.timeline.Position;
 import java.util.HashSet;
 import java.util.List;

@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.raft.start;
+
+import dev.quorate.api.model.Member;
+import dev.quorate.log.Logs;
+import dev.quorate.membership.MemberIds;
+import dev.quorate.raft.node.StoredLog;
+import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
+import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.ClusterConfig;
+import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.UrlLists;
+import dev.quorate.server.feature.MemberFeature;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Identity and initial membership of a member without a log.
+ *
+ * <p>For a new cluster, all members derive the same ids from the same {@code --initial-cluster}. For an existing
+ * cluster, this member queries the other members, and its own configuration has to match their response.
+ *
+ * <p>Source: etcd v3.7.1, {@code server/etcdserver/bootstrap.go}, {@code server/config/config.go},
+ * {@code server/etcdserver/api/membership/cluster.go}; the messages are those of etcd.
+ *
+ * @param identity ids of the member and its cluster
+ * @param initialMembers members that the first log entries add, by id; empty if this member receives its log from a
+ *     leader
+ */
+record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Member> known) {
+    /** Ids of a member and its cluster, unsigned. */
+    record Identity(long memberId, long clusterId) {}
+
+    /**
+     * Determines the identity and the initial membership.
+     *
+     * @throws BootException if the settings contradict each other or the existing cluster
+     */
+    static ClusterBootstrap of(MemberConfig configured, RemoteMembers others) {
+        MemberConfig config = others.discover(configured);
+        return config.cluster().initialState() == ClusterConfig.State.NEW
+                ? ofNew(config, others)
+                : ofExisting(config, others);
+    }
+
+    /**
+     * Returns the cluster that a feature has found.
+     *
+     * @throws BootException if the directory has data from a start without the autopilot
+     */
+    static ClusterBootstrap of(MemberConfig config, MemberFeature.KnownCluster known) {
+        if (known.members().isEmpty()) {
+            throw new BootException("data dir " + config.storage().dataDir() + " holds a store but no log: move the"
+                    + " data dir away if the cluster has a leader, and this instance joins again");
+        }
+        return new ClusterBootstrap(
+                new Identity(known.memberId(), known.clusterId()), known.founders(), known.members());
+    }
+
+    /** Derives a new cluster from the configuration alone. */
+    static ClusterBootstrap ofNew(MemberConfig config) {
+        InitialCluster cluster = config.seeds();
+        checkLocalName(config, cluster);
+        checkAdvertised(config, cluster);
+        checkUnique(cluster);
+        List<Member> members = members(config, cluster);
+        checkLearners(config, members);
+        long clusterId = MemberIds.ofCluster(members.stream().map(Member::id).toList());
+        return new ClusterBootstrap(new Identity(byName(members, config.name()).id(), clusterId), members, members);
+    }
+
+    /**
+     * Returns the initial members if a crash has left only some of their entries in the WAL, and otherwise none. The
+     * cluster id is the hash of the initial member ids, so it shows whether the entries are complete.
+     *
+     * @throws BootException if entries are missing, and the configuration describes another cluster
+     */
+    static List<Member> membersOfTornLog(MemberConfig config, Identity identity, StoredLog log) {
+        if (log.state().term() != 1 || log.snapshot().index() != 0) {
+            return List.of();
+        }
+        List<Long> added = new ArrayList<>();
+        for (Entry entry : log.entries()) {
+            ConfChange change = entry.type() == EntryType.CONF_CHANGE ? ConfChange.decode(entry.data()) : null;
+            if (change == null || change.type() != ConfChange.Type.ADD_NODE) {
+                return List.of(); // not the first write
+            }
+            if (entry.index() <= log.state().commit()) {
+                added.add(change.nodeId());
+            }
+        }
+        if (MemberIds.ofCluster(added) == identity.clusterId()) {
+            return List.of();
+        }
+        List<Member> configured = members(config, config.seeds());
+        if (MemberIds.ofCluster(configured.stream().map(Member::id).toList()) == identity.clusterId()) {
+            return configured;
+        }
+        if (MemberIds.isRandom(identity.memberId())) {
+            return List.of(); // the cluster id is random too
+        }
+        throw new BootException("the WAL of data dir " + config.storage().dataDir() + " lacks some of the initial"
+                + " members, as after a crash during the first startup: start this member with the --initial-cluster"
+                + " and --initial-cluster-token that its cluster was bootstrapped with");
+    }
+
+    private static ClusterBootstrap ofNew(MemberConfig config, RemoteMembers others) {
+        ClusterBootstrap newCluster = ofNew(config);
+        long self = newCluster.identity.memberId();
+        for (Member other : newCluster.known) {
+            if (other.id() != self) {
+                others.find(other.peerUrls(), RemoteMembers.OPTIONAL_TIMEOUT_NANOS)
+                        .ifPresent(found -> newCluster.checkIsNew(config, found));
+            }
+        }
+        return newCluster;
+    }
+
+    private void checkIsNew(MemberConfig config, RemoteMembers.Found found) {
+        Admission.refuseIfStarted(identity.memberId(), found.started());
+        List<String> ownUrls = byName(known, config.name()).peerUrls();
+        Admission.refuseIfAutopilotHas(identity.memberId(), ownUrls, found.members());
+        for (Member member : found.members()) {
+            if (found.clusterId() == identity.clusterId()
+                    && member.id() != identity.memberId()
+                    && member.peerUrls().equals(ownUrls)) {
+                Admission.refuseIfStarted(member.id(), found.started());
+                throw new BootException("member " + Long.toHexString(member.id()) + " was added to a running cluster"
+                        + " with the peer URL " + ownUrls.get(0) + ": start it with initial-cluster-state=existing");
+            }
+        }
+    }
+
+    private static ClusterBootstrap ofExisting(MemberConfig config, RemoteMembers others) {
+        InitialCluster cluster = config.seeds();
+        checkLocalName(config, cluster);
+        checkUnique(cluster);
+        List<Member> configured = members(config, cluster);
+        RemoteMembers.Found found = others.find(
+                        urlsOfOthers(
+                                configured, byName(configured, config.name()).id()),
+                        RemoteMembers.REQUIRED_TIMEOUT_NANOS)
+                .orElseThrow(ClusterBootstrap::noPeerAnswers);
+        if (found.members().isEmpty()) {
+            throw new BootException("cannot fetch cluster info from peer urls: failed to get raft cluster member(s)"
+                    + " from the given URLs");
+        }
+        List<Member> matched = match(configured, found);
+        Member self = byName(matched, config.name());
+        // A member with client URLs that has never published them may join: it was left out of a restore.
+        boolean unpublished = !config.clients().publishedUrls().isEmpty()
+                && found.members().stream()
+                        .anyMatch(member ->
+                                member.id() == self.id() && member.clientUrls().isEmpty());
+        if (!unpublished) {
+            Admission.refuseIfStarted(self.id(), found.started());
+        }
+        others.checkVersion(found.members().stream()
+                .filter(member -> member.id() != self.id())
+                .toList());
+        checkLearners(config, found.members());
+        return new ClusterBootstrap(new Identity(self.id(), found.clusterId()), List.of(), found.members());
+    }
+
+    /** The remedy has a line of its own, because the error is that of etcd. */
+    private static BootException noPeerAnswers() {
+        String problem = "cannot fetch cluster info from peer urls: ";
+        Logs.of(ClusterBootstrap.class)
+                .warn(problem + "check the URLs in initial-cluster, and start this member again when another one runs");
+        return new BootException(problem + "could not retrieve cluster information from the given URLs");
+    }
+
+    private static void checkLocalName(MemberConfig config, InitialCluster cluster) {
+        if (!cluster.members().containsKey(config.name())) {
+            throw new BootException(
+                    "couldn't find local name \"" + config.name() + "\" in the initial cluster configuration");
+        }
+    }
+
+    private static void checkAdvertised(MemberConfig config, InitialCluster cluster) {
+        List<String> configured = cluster.members().getOrDefault(config.name(), List.of());
+        List<String> advertised =
+                config.peers().advertiseUrls().stream().sorted().toList();
+        Optional<String> difference = UrlLists.difference(advertised, configured);
+        if (difference.isEmpty()) {
+            return;
+        }
+        String all = String.join(",", advertised);
+        String missing = configured.stream()
+                .filter(url -> !advertised.contains(url))
+                .map(url -> config.name() + "=" + url)
+                .collect(Collectors.joining(","));
+        if (!missing.isEmpty()) {
+            throw new BootException("--initial-cluster has " + missing + " but missing from"
+                    + " --initial-advertise-peer-urls=" + all + " (" + difference.get() + ")");
+        }
+        String more =
+                advertised.stream().filter(url -> !configured.contains(url)).collect(Collectors.joining(","));
+        throw new BootException("--initial-advertise-peer-urls has " + more + " but missing from --initial-cluster="
+                + InitialCluster.of(config.name(), advertised));
+    }
+
+    private static void checkUnique(InitialCluster cluster) {
+        if (cluster.hasDuplicateUrl()) {
+            throw new BootException("initial cluster " + cluster + " has duplicate url");
+        }
+    }
+
+    private static void checkLearners(MemberConfig config, List<Member> members) {
+        if (members.stream().filter(Member::learner).count() > config.cluster().learnersMax()) {
+            throw new BootException("membership: too many learner members in cluster");
+        }
+    }
+
+    private static List<Member> members(MemberConfig config, InitialCluster cluster) {
+        SortedMap<String, List<String>> urls = cluster.members();
+        List<Member> members = new ArrayList<>();
+        urls.forEach((name, reached) -> members.add(
+                new Member(MemberIds.ofMember(reached, config.cluster().token()), name, reached, List.of(), false)));
+        members.sort((some, other) -> Long.compareUnsigned(some.id(), other.id()));
+        return members;
+    }
+
+    private static Member byName(List<Member> members, String name) {
+        return members.stream()
+                .filter(member -> member.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static List<String> urlsOfOthers(List<Member> members, long self) {
+        return members.stream()
+                .filter(member -> member.id() != self)
+                .flatMap(member -> member.peerUrls().stream())
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * Matches the configured members with those of the existing cluster by peer URL, and returns them with their ids.
+     */
+    private static List<Member> match(List<Member> configured, RemoteMembers.Found found) {
+        String problem = "error validating peerURLs " + found + ": ";
+        if (configured.size() != found.members().size()) {
+            throw new BootException(problem + "member count is unequal");
+        }
+        List<Member> matched = new ArrayList<>();
+        for (Member member : found.members()) {
+            String last = "";
+            @Nullable Member match = null;
+            for (Member candidate : configured) {
+                Optional<String> difference = UrlLists.difference(member.peerUrls(), candidate.peerUrls());
+                if (difference.isEmpty()) {
+                    match = candidate;
+                    break;
+                }
+                last = difference.get();
+            }
+            if (match == null) {
+                throw new BootException(problem + "PeerURLs: no match found for existing member ("
+                        + Long.toHexString(member.id()) + ", [" + String.join(" ", member.peerUrls())
+                        + "]), last resolver error (" + last + ")");
+            }
+            matched.add(new Member(member.id(), match.name(), match.peerUrls(), List.of(), member.learner()));
+        }
+        return matched;
+    }
+}

@@ -1,0 +1,248 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.raft.start;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.storage.EngineContext;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageEngineProvider;
+import dev.quorate.log.Logs;
+import dev.quorate.raft.log.WalContent;
+import dev.quorate.raft.log.WalDamagedException;
+import dev.quorate.raft.node.Workers;
+import dev.quorate.raft.spi.PeerObserver;
+import dev.quorate.raft.spi.PeerTls;
+import dev.quorate.raft.spi.PeerTransportProvider.Peers;
+import dev.quorate.server.app.Member;
+import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.datadir.StorageEngines;
+import dev.quorate.server.datadir.V2Data;
+import dev.quorate.server.datadir.Volume;
+import dev.quorate.server.feature.MemberFeature;
+import dev.quorate.server.feature.RaftHost;
+import dev.quorate.server.problem.check.PeerProblems;
+import dev.quorate.server.problem.check.SlowSyncs;
+import dev.quorate.server.raft.LogMetrics;
+import dev.quorate.server.raft.MemberAssembly;
+import dev.quorate.server.raft.PeerMetrics;
+import dev.quorate.server.raft.SurvivorLog;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.OpenParts;
+import dev.quorate.server.startup.LogStartup;
+import dev.quorate.server.startup.ReservedPorts;
+import dev.quorate.server.startup.StartupHost;
+import dev.quorate.server.timeline.Lineage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Starts a member on Raft. The features find its cluster, and the {@link StartupSequence} follows. */
+@API(status = API.Status.INTERNAL)
+public final class RaftStartup implements LogStartup {
+    private static final Logger LOG = Logs.of(RaftStartup.class);
+
+    private final MemberConfig config;
+    private final Adapters adapters;
+    private final V2Data v2;
+    private final ReservedPorts peerPorts;
+    private final PeerSetup peers;
+    private final BiConsumer<Path, UnaryOperator<Lineage>> lineages;
+
+    /** @param lineages changes the lineage in the autopilot's record of a data directory */
+    public RaftStartup(
+            MemberConfig config,
+            Adapters adapters,
+            boolean discardV2Data,
+            ReservedPorts peerPorts,
+            BiConsumer<Path, UnaryOperator<Lineage>> lineages) {
+        this.config = config;
+        this.adapters = adapters;
+        this.peerPorts = peerPorts;
+        this.lineages = lineages;
+        v2 = new V2Data(config.storage(), discardV2Data);
+        peers = new PeerSetup(config, adapters, peerPorts);
+    }
+
+    public static boolean isCorruptWal(Throwable failure) {
+        return failure instanceof WalDamagedException;
+    }
+
+    @Override
+    public void reservePorts() {
+        peers.reservePorts();
+    }
+
+    @Override
+    public boolean mayWait() {
+        return config.cluster().autopilot().enabled();
+    }
+
+    @Override
+    public Started start(StartupHost host) throws IOException {
+        Machine machine = new Machine(host);
+        List<MemberFeature> features = host.features();
+        features.forEach(feature -> feature.findCluster(host, machine));
+        if (features.stream().anyMatch(feature -> feature.cluster().isPresent())) {
+            host.steps().completed("find cluster");
+        }
+        Started started = StartupSequence.run(config, features, machine);
+        host.steps().completed("start Raft");
+        return started;
+    }
+
+    /** The files and sockets on which the features and the {@link StartupSequence} run. */
+    final class Machine implements RaftHost, StartupSequence.Ports {
+        private final StartupHost host;
+        private final RemoteMembers remote;
+        private final SlowSyncs syncs;
+        private final PeerProblems peerProblems;
+
+        private Machine(StartupHost host) {
+            this.host = host;
+            remote = peers.remoteMembers(host.peerTls(), host.waits());
+            syncs = new SlowSyncs(host.clock());
+            peerProblems = new PeerProblems(host.clock(), config.consensus().electionMillis());
+            host.problems().watch(syncs::problems);
+        }
+
+        @Override
+        public CompletionStage<Bytes> ask(String url, String call, Bytes request, long timeoutNanos) {
+            return remote.call(url, call, request, timeoutNanos);
+        }
+
+        @Override
+        public List<dev.quorate.api.model.Member> membersAt(String url) {
+            return remote.find(List.of(url), RemoteMembers.REQUIRED_TIMEOUT_NANOS)
+                    .map(RemoteMembers.Found::members)
+                    .orElse(List.of());
+        }
+
+        @Override
+        public Peers openPeerPort(long memberId) {
+            releasePeerPorts();
+            return peers.open(new ClusterBootstrap.Identity(memberId, 0), host.peerTls(), PeerObserver.NONE);
+        }
+
+        @Override
+        public void checkV2Data() {
+            v2.checkIfForeign();
+        }
+
+        @Override
+        public <T> T withStore(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work) {
+            try (OpenParts opened = new OpenParts(BootException::new)) {
+                EngineContext context =
+                        new EngineContext(config.storage().commits(), host.clock(), Metrics.NONE, host.memory());
+                ClusterBootstrap blank =
+                        new ClusterBootstrap(new ClusterBootstrap.Identity(0, 0), List.of(), List.of());
+                StoredMember stored =
+                        StoredMember.open(config, v2, () -> blank, engine(), context, /* starts= */ false, opened);
+                opened.own(stored.receivedSnapshots(
+                        adapters.first(SnapshotFormat.class).orElse(null)));
+                stored.engine().flush();
+                WalContent log = stored.content();
+                return work.apply(stored.engine(), log == null ? null : stored.survivorLog(log));
+            }
+        }
+
+        private StorageEngineProvider engine() {
+            return StorageEngines.named(config.storage().engine(), adapters);
+        }
+
+        @Override
+        public StoredMember openStorage(Supplier<ClusterBootstrap> cluster) {
+            EngineContext context = host.engineContext(!config.storage().unsafeNoSync());
+            StoredMember stored =
+                    StoredMember.open(config, v2, cluster, engine(), context, /* starts= */ true, host.storage());
+            LostDataGuard.refuseIfMarked(stored.dataDir());
+            host.steps().completed("open storage and read log");
+            return stored;
+        }
+
+        @Override
+        public ClusterBootstrap findCluster() {
+            return ClusterBootstrap.of(config, remote);
+        }
+
+        @Override
+        public OpenedMember openAdapters(StoredMember stored) {
+            SnapshotFormat format = adapters.first(SnapshotFormat.class).orElse(null);
+            if (format == null && peers.hasTransport()) {
+                LOG.warn("this member cannot send or receive a snapshot, which a new or lagging member needs:"
+                        + " add quorate-storage-bbolt");
+            }
+            Environment environment = host.environment();
+            MemberAssembly.Ports ports = new MemberAssembly.Ports(
+                    environment,
+                    stored.engine(),
+                    host.parts().own(stored.receivedSnapshots(format)),
+                    openPeerTransport(peers, stored.identity(), host.peerTls()),
+                    host.threads().ticks(),
+                    host.random(),
+                    (name, work) ->
+                            Workers.THREADS.make(name, environment.faults().guard(work)));
+            host.steps().completed("open peer transport");
+            return new OpenedMember(
+                    this, stored, ports, adapters.passed(Volume.class).orElseGet(stored::volume), host);
+        }
+
+        void checkPeersReachable(StoredMember stored, Member member) {
+            if (!peers.hasTransport()
+                    && !stored.initialPeers(member.membership().members()).isEmpty()) {
+                throw new BootException("no other member can be reached: "
+                        + (config.peers().listenUrls().isEmpty()
+                                ? "no URL to listen on for peers was given"
+                                : "no peer transport is on the class path"
+                                        + PeerSetup.remedy(config.peers().transport())));
+            }
+        }
+
+        void checkHashes(StoredMember stored, Member member) {
+            remote.checkHashes(stored, member);
+            host.steps().completed("check for corruption");
+        }
+
+        V2Filter filterV2Data(Member member, FaultHandler faults) {
+            return new V2Filter(member.stateMachine(), v2.mayBeDiscarded(), faults);
+        }
+
+        void releasePeerPorts() {
+            peerPorts.close();
+        }
+
+        void updateLineage(UnaryOperator<Lineage> change) {
+            lineages.accept(config.storage().dataDir(), change);
+        }
+
+        LogMetrics logMetrics() {
+            return new LogMetrics(host.clock(), host.metrics(), syncs);
+        }
+
+        PeerProblems peerProblems() {
+            return peerProblems;
+        }
+
+        private Peers openPeerTransport(PeerSetup setup, ClusterBootstrap.Identity identity, @Nullable PeerTls tls) {
+            Peers peers = setup.open(
+                    identity,
+                    tls,
+                    setup.hasTransport()
+                            ? new PeerMetrics(host.metrics(), identity.memberId(), peerProblems)
+                            : PeerObserver.NONE);
+            host.parts().own(peers.transport());
+            return peers;
+        }
+    }
+}
