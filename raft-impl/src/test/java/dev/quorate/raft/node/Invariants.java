@@ -99,6 +99,10 @@ final class Invariants implements Rules {
         return chosen.size();
     }
 
+    List<Entry> entriesUpTo(long index) {
+        return List.copyOf(chosen.subList(0, (int) index));
+    }
+
     int leaders() {
         return leaders.size();
     }
