@@ -105,6 +105,14 @@ class Member {
     await this.#ended;
   }
 
+  /** Replaces the data by a snapshot file, with further flags of `snapshot restore`, and starts again. */
+  async restore(file, ...flags) {
+    await this.stop();
+    await rm(this.#flags.find((flag) => flag.startsWith('--data-dir=')).slice('--data-dir='.length), { recursive: true });
+    await this.ctl('snapshot', 'restore', file, ...this.#flags.filter((flag) => /^--(name|data-dir|initial-)/.test(flag)), ...flags);
+    await this.start();
+  }
+
   /** Calls the gateway, such as `call('/v3/kv/range', { key: base64('a') })`. Rejects if the server refuses. */
   async call(path, request = {}, token = '') {
     const response = await fetch(this.url + path, {

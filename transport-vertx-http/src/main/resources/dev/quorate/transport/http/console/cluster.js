@@ -60,6 +60,7 @@ function summary(status, members, metrics) {
 
 /** @param {Status} status @param {Member[]} members @param {Metrics | undefined} metrics @param {Report[] | undefined} reports */
 function memberTable(status, members, metrics, reports) {
+  if (members.length && !members.some((member) => member.peerURLs?.length)) return instanceTable(status, members, reports);
   const own = sourceOf(metrics) ?? hex(status.header.member_id);
   const rows = [...members].sort((a, b) => (a.name ?? "").localeCompare(b.name ?? "")).map((member) => {
     const id = hex(member.ID);
@@ -82,6 +83,24 @@ function memberTable(status, members, metrics, reports) {
     note(hex(status.leader) === own
       ? "Lag is the number of committed entries that a member has not confirmed to the leader."
       : "Only the leader knows the lag of the members: open its console to see it."),
+  ];
+}
+
+/**
+ * The members of a log in a database have no peers, and so no connections and no lag.
+ * @param {Status} status @param {Member[]} members @param {Report[] | undefined} reports
+ */
+function instanceTable(status, members, reports) {
+  const rows = members.map((member) => [
+    member.name || "–",
+    h("code", {}, hex(member.ID)),
+    member.ID === status.leader ? h("strong", {}, "leader") : "instance",
+    ...reportCells(reports?.find((report) => report.id === hex(member.ID))),
+    member.clientURLs?.join(" ") || "–",
+  ]);
+  return [
+    table(["Name", "ID", "Role", "Problems", "Version", "Size", "Client URLs"], rows),
+    note("The log is in a database, and instances do not call each other: open the console of an instance to see its problems."),
   ];
 }
 

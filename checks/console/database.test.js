@@ -1,0 +1,39 @@
+// What differs if the log is in a database. A restored Raft member with a large revision stands in for an instance.
+import assert from 'node:assert/strict';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { base64, openConsole, startMember, until } from './harness.js';
+
+test('the console of a store in a database', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'quorate-console-'));
+  t.after(() => rm(folder, { recursive: true }));
+  const member = await startMember(t);
+  await member.put('key', 'before');
+  await member.ctl('snapshot', 'save', join(folder, 'snapshot'));
+  await member.restore(join(folder, 'snapshot'), '--bump-revision=22098765432100', '--mark-compacted');
+  const page = await openConsole(t, member, '#/cluster');
+
+  await t.test('shows no connections or lag for members without peers', async () => {
+    await page.route('**/v3/cluster/member/list', (route) =>
+      route.fulfill({ json: { members: [{ ID: '10', name: 'other', clientURLs: ['http://other:2379'] }] } }));
+    const row = page.getByRole('row').filter({ hasText: 'other' });
+    await row.waitFor();
+    assert.deepEqual(await row.getByRole('cell').allTextContents(), ['other', 'a', 'instance', 'not checked', '–', '–', 'http://other:2379']);
+  });
+
+  await t.test('shows revisions of 14 digits exactly, and compares them in an edit', async () => {
+    const { revision } = (await member.put('key', 'after')).header;
+    assert.equal(revision.length, 14);
+    const figure = page.getByRole('group', { name: 'Revision' }).locator('.figure');
+    await until('the revision', async () => (await figure.textContent()).replace(/\D/g, '') === revision);
+
+    await page.goto(`${member.url}/console/#/keys`);
+    await page.getByRole('link', { name: 'key', exact: true }).click();
+    await page.getByText(`at revision ${revision}`, { exact: true }).waitFor();
+    await page.getByRole('button', { name: 'Restore version 1' }).click();
+    await page.getByRole('button', { name: 'Save' }).click();
+    await until('the earlier value', async () => (await member.call('/v3/kv/range', { key: base64('key') })).kvs[0].value === base64('before'));
+  });
+});
