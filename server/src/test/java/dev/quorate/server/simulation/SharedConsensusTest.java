@@ -1,0 +1,217 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.seed.TestSeed;
+import dev.quorate.raft.spi.Consensus;
+import dev.quorate.raft.spi.ConsensusListener;
+import dev.quorate.raft.spi.ConsensusStatus;
+import dev.quorate.raft.spi.Entry;
+import dev.quorate.raft.spi.EntryType;
+import dev.quorate.raft.spi.FakeDatabase;
+import dev.quorate.raft.spi.SharedLog;
+import dev.quorate.raft.spi.SharedLogException;
+import dev.quorate.raft.spi.contract.ConsensusContract;
+import dev.quorate.server.shared.log.LogOptions;
+import dev.quorate.server.shared.log.Replica;
+import dev.quorate.server.shared.log.SharedConsensus;
+import dev.quorate.server.shared.log.Spool;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+
+/** Runs the contract of {@link Consensus} on {@link SharedConsensus}. */
+final class SharedConsensusTest extends ConsensusContract implements Clock {
+    private static final SharedLogException AWAY =
+            new SharedLogException(SharedLogException.Kind.UNAVAILABLE, "isolated", "wait");
+
+    private final FakeDatabase database = new FakeDatabase(1, () -> wallMillis() * 1000);
+    private final List<Instance> instances = new ArrayList<>();
+    private final Random random = TestSeed.random();
+    private long nanos;
+
+    @Override
+    public long monotonicNanos() {
+        return nanos;
+    }
+
+    @Override
+    public long wallMillis() {
+        return 1_800_000_000_000L + TimeUnit.NANOSECONDS.toMillis(nanos);
+    }
+
+    @Override
+    protected void start() {
+        for (int id = 1; id <= MEMBERS; id++) {
+            instances.add(new Instance(id));
+        }
+        instances.forEach(instance -> instance.log.start());
+    }
+
+    @Override
+    protected Consensus member(int member) {
+        return instances.get(member).log;
+    }
+
+    @Override
+    protected void step() {
+        nanos += STEP.toNanos();
+        for (Instance instance : instances) {
+            database.failWith(instance.isolated ? AWAY : null);
+            for (int tasks = 0; tasks < 1000 && instance.thread.isReady(); tasks++) {
+                instance.thread.runOne();
+            }
+        }
+    }
+
+    @Override
+    protected void isolate(int member, boolean isolated) {
+        instances.get(member).isolated = isolated;
+    }
+
+    @Override
+    protected List<Entry> applied(int member) {
+        return List.copyOf(instances.get(member).commands);
+    }
+
+    @Override
+    protected boolean hasReceivedSnapshot(int member) {
+        return instances.get(member).installed;
+    }
+
+    @Override
+    protected boolean changesMembership() {
+        return false;
+    }
+
+    /** Its state is the list of the contract's commands, which are shorter than those of the log itself. */
+    private final class Instance implements Replica, Spool, ConsensusListener {
+        final SimulatedTimer thread = new SimulatedTimer(SharedConsensusTest.this, this::failed);
+        final List<Entry> commands = new ArrayList<>();
+        final ByteArrayOutputStream spooled = new ByteArrayOutputStream();
+        final SharedConsensus log;
+        boolean isolated;
+        boolean installed;
+
+        Instance(long id) {
+            SharedLog client = database.connect();
+            client.open().join();
+            log = new SharedConsensus(
+                    id,
+                    new SharedConsensus.Ports(
+                            client, this, this, this, thread, SharedConsensusTest.this, random::nextInt),
+                    new LogOptions(true, 1024, 256),
+                    new MemoryShare(1 << 20),
+                    TimeUnit.SECONDS.toNanos(15));
+        }
+
+        @Override
+        public void apply(List<Entry> entries, long quotaBytes) {
+            entries.stream()
+                    .filter(entry -> entry.data().length() == Long.BYTES)
+                    .forEach(commands::add);
+        }
+
+        @Override
+        public InputStream snapshot() {
+            ByteBuffer content = ByteBuffer.allocate(3 * Long.BYTES * commands.size());
+            commands.forEach(entry ->
+                    content.put(entry.data().toArray()).putLong(entry.term()).putLong(entry.index()));
+            return new ByteArrayInputStream(content.array());
+        }
+
+        @Override
+        public void install(long index, long term, InputStream content) throws IOException {
+            installed = true;
+            commands.clear();
+            for (ByteBuffer in = ByteBuffer.wrap(content.readAllBytes()); in.hasRemaining(); ) {
+                byte[] data = new byte[Long.BYTES];
+                in.get(data);
+                commands.add(new Entry(in.getLong(), in.getLong(), EntryType.NORMAL, Bytes.wrap(data)));
+            }
+        }
+
+        @Override
+        public Limits limits() {
+            return new Limits(0, Long.MAX_VALUE, Long.MAX_VALUE);
+        }
+
+        @Override
+        public Bytes memberRecord() {
+            return Bytes.utf8("an instance");
+        }
+
+        @Override
+        public long revision() {
+            return 1L + commands.size();
+        }
+
+        @Override
+        public OptionalLong sumAt(long index) {
+            return OptionalLong.of(0);
+        }
+
+        @Override
+        public void abandonProposals() {}
+
+        @Override
+        public long suspend() {
+            throw new AssertionError("the database has lost nothing");
+        }
+
+        @Override
+        public void resume(long quotaBytes) {}
+
+        @Override
+        public boolean checkLeases() {
+            return false;
+        }
+
+        @Override
+        public List<Bytes> leaseCommands(boolean leaving) {
+            return List.of();
+        }
+
+        @Override
+        public boolean appended(long stalledNanos, boolean outage, boolean leads) {
+            return false;
+        }
+
+        @Override
+        public void add(Bytes part) {
+            spooled.writeBytes(part.toArray());
+        }
+
+        @Override
+        public InputStream open() {
+            return new ByteArrayInputStream(spooled.toByteArray());
+        }
+
+        @Override
+        public void clear() {
+            spooled.reset();
+        }
+
+        @Override
+        public void leaderChanged(ConsensusStatus status) {}
+
+        @Override
+        public void removed() {
+            throw new AssertionError("a dropped instance joins again");
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            throw new AssertionError(cause);
+        }
+    }
+}
