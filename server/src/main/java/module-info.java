@@ -41,6 +41,7 @@ module dev.quorate.server {
     uses dev.quorate.api.storage.StorageEngineProvider;
     uses dev.quorate.api.transport.ApiTransport;
     uses dev.quorate.api.transport.MetricsEndpoint;
+    uses dev.quorate.raft.spi.LogDatabase.Provider;
     uses dev.quorate.raft.spi.PeerTransportProvider;
 
     provides dev.quorate.spi.StoreProvider with

@@ -152,15 +152,15 @@ public final class QuorateBuilder {
         return this;
     }
 
-    /** Sends the measurements of a {@code mem:} or {@code file:} member to a receiver, besides its own metrics page. */
+    /** Sends the measurements of an embedded member to a receiver, besides its own metrics page. */
     public QuorateBuilder metrics(Metrics receiver) {
         metrics = Arguments.present(receiver, "metrics");
         return this;
     }
 
     /**
-     * Limits how long {@link #open} waits for a {@code mem:} or {@code file:} member; by default there is no limit.
-     * When it has passed, {@code open} closes the member and throws an unchecked exception whose cause is a
+     * Limits how long {@link #open} waits for an embedded member; by default there is no limit. When it has passed,
+     * {@code open} closes the member and throws an unchecked exception whose cause is a
      * {@link java.util.concurrent.TimeoutException}. With the autopilot, its message names the missing instances.
      */
     public QuorateBuilder startLimit(Duration limit) {

@@ -42,7 +42,7 @@ public record StoreOptions(
     public void requireEmbedded() {
         if (!user.isEmpty()) {
             throw new IllegalArgumentException(
-                    "a user has no effect on an embedded store, where the program has all permissions");
+                    "a user has no effect on an embedded store, where the program has all permissions; a database user belongs in the URL");
         } else if (!followInterval.isZero()) {
             throw new IllegalArgumentException("following the members has no effect on an embedded store");
         } else if (tls.isSet()) {
@@ -58,10 +58,11 @@ public record StoreOptions(
      */
     public void requireNoOwnMember() {
         if (metrics != null) {
-            throw new IllegalArgumentException("metrics have an effect only on mem: and file:, which start a member");
+            throw new IllegalArgumentException(
+                    "metrics have an effect only on mem: and file: and on a database URL, which start a member");
         } else if (startLimit != null) {
             throw new IllegalArgumentException(
-                    "a start limit has an effect only on mem: and file:, which start a member");
+                    "a start limit has an effect only on mem: and file: and on a database URL, which start a member");
         }
     }
 

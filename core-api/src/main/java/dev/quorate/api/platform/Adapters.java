@@ -42,6 +42,7 @@ public final class Adapters {
             Map.entry("ClusterDiscovery", List.of("dev.quorate.discovery.NetworkDiscovery")),
             Map.entry("CredentialProvider", List.of("dev.quorate.security.Credentials")),
             Map.entry("HttpEndpoint", List.of("dev.quorate.transport.http.VertxHttpEndpoint")),
+            Map.entry("LogDatabase$Provider", List.of("dev.quorate.log.postgres.PostgresProvider")),
             Map.entry("Metrics", List.of("dev.quorate.transport.http.PrometheusMetrics")),
             Map.entry("MetricsEndpoint", List.of("dev.quorate.transport.http.VertxMetricsEndpoint")),
             Map.entry("ObjectStore$Provider", List.of("dev.quorate.s3.S3Provider")),

@@ -11,10 +11,10 @@ import org.apiguardian.api.API;
 public final class SecretFlags {
     /**
      * A discovery user may be {@code name:password}, the URL of the v2 discovery service ends with its token, and that
-     * of a proxy may contain a password.
+     * of a proxy or a database may contain a password.
      */
     private static final Pattern SECRET =
-            Pattern.compile("--?(discovery(-password|-user|-token|-proxy)?|initial-cluster-token)");
+            Pattern.compile("--?(discovery(-password|-user|-token|-proxy)?|initial-cluster-token|database-url)");
 
     /** These take no secret. But the command line is logged before a misplaced credential or key is refused. */
     private static final Pattern BACKUP = Pattern.compile("--?(backup-(url|dir|key-file)|initial-snapshot)");
@@ -34,7 +34,13 @@ public final class SecretFlags {
                 shown.set(i + 1, redact(flag[0], arguments.get(i + 1)));
             }
         }
+        shown.replaceAll(SecretFlags::hideDatabaseUrls);
         return shown;
+    }
+
+    /** Hides each database URL in a text, up to the last quote of its line or else to the end of that line. */
+    public static String hideDatabaseUrls(String text) {
+        return text.replaceAll("(?i)(jdbc:\\w+:|postgres(?:ql)?://)(.*(?=\")|.*)", "$1" + HIDDEN);
     }
 
     private static String redact(String flag, String value) {

@@ -38,8 +38,13 @@ public final class StartLine {
     /** Logs the line. */
     public static void log(Settings settings, MemberFlags.Result member, Logger log) {
         StartLine start = new StartLine(log.atInfo());
-        start.addMember(settings, member.config());
-        start.addService(settings, member.config(), member.gates());
+        start.addProcess();
+        if (member.database().isGiven()) {
+            start.addInstance(member.config());
+        } else {
+            start.addMember(settings, member.config());
+            start.addService(settings, member.config(), member.gates());
+        }
         start.line.log("starting an etcd server");
     }
 
@@ -60,14 +65,23 @@ public final class StartLine {
                         .findFirst();
     }
 
-    private void addMember(Settings settings, MemberConfig config) {
-        Path member = config.storage().dataDir().resolve("member");
-        boolean initialized = Files.exists(member);
+    private void addProcess() {
         add("etcd-version", EtcdVersion.SERVER);
         add("quorate-version", Usage.ownVersion());
         add("java-version", Runtime.version().toString());
         add("max-cpu-available", Runtime.getRuntime().availableProcessors());
         add("max-heap-bytes", Runtime.getRuntime().maxMemory());
+    }
+
+    private void addInstance(MemberConfig config) {
+        add("name", config.name());
+        add("storage", config.storage().engine());
+        addClientUrls(config);
+    }
+
+    private void addMember(Settings settings, MemberConfig config) {
+        Path member = config.storage().dataDir().resolve("member");
+        boolean initialized = Files.exists(member);
         add("member-initialized", initialized);
         add("name", config.name());
         add("data-dir", config.storage().dataDir().toString());
@@ -86,9 +100,7 @@ public final class StartLine {
         add("snapshot-catchup-entries", raft.snapshotCatchUpEntries());
         add("initial-advertise-peer-urls", config.peers().advertiseUrls());
         add("listen-peer-urls", config.peers().listenUrls());
-        add("advertise-client-urls", config.clients().advertiseUrls());
-        add("listen-client-urls", config.clients().listenUrls());
-        add("listen-metrics-urls", config.clients().metricsUrls());
+        addClientUrls(config);
         add("cors", sorted(settings.get("cors")));
         add("host-whitelist", sorted(settings.get("host-whitelist")));
         add(
@@ -98,6 +110,12 @@ public final class StartLine {
                         : config.cluster().initialMembers().orElseThrow().toString());
         add("initial-cluster-state", settings.get("initial-cluster-state"));
         add("initial-cluster-token", config.cluster().token());
+    }
+
+    private void addClientUrls(MemberConfig config) {
+        add("advertise-client-urls", config.clients().advertiseUrls());
+        add("listen-client-urls", config.clients().listenUrls());
+        add("listen-metrics-urls", config.clients().metricsUrls());
     }
 
     private void addService(Settings settings, MemberConfig config, Map<String, Boolean> gates) {

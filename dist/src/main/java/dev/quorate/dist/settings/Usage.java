@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /** Texts that the program prints: version, usage and first steps. */
 @API(status = API.Status.INTERNAL)
@@ -40,9 +41,10 @@ public final class Usage {
     }
 
     /** Returns where the server listens, where its data is, a request to try, and the address of the console. */
-    public static String firstSteps(List<String> clientUrls, Path dataDir, Optional<String> console) {
+    public static String firstSteps(List<String> clientUrls, @Nullable Path dataDir, Optional<String> console) {
         String endpoints = String.join(",", clientUrls);
-        return "\nQuorate listens on " + endpoints + " and stores its data in " + dataDir.toAbsolutePath()
+        return "\nQuorate listens on " + endpoints + " and stores its data in "
+                + (dataDir == null ? "the database" : dataDir.toAbsolutePath())
                 + ".\nPut a key:  etcdctl --endpoints=" + endpoints
                 + " put greeting hello\n"
                 + console.map(address -> "Open the console:  " + address + "\n").orElse("")

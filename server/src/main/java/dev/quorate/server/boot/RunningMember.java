@@ -8,11 +8,13 @@ import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
+import dev.quorate.raft.spi.LogDatabase;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;
 import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.text.DatabaseFlags;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.feature.FeatureException;
@@ -174,6 +176,9 @@ public final class RunningMember implements AutoCloseable {
     public static RunningMember launch(
             MemberConfig config, Metrics metrics, boolean discardV2Data, Adapters adapters, StartWaits waits) {
         try {
+            if (adapters.passed(LogDatabase.class).isPresent()) {
+                DatabaseFlags.refuseRaftSettings(config);
+            }
             ConfigRules.check(config, StorageEngines.isDurable(config, adapters));
         } catch (IllegalArgumentException e) {
             throw new BootException(FailureText.withRemedy(e), e);

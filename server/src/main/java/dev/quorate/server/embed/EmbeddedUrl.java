@@ -1,23 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.embed;
 
+import dev.quorate.server.config.text.DatabaseFlags;
+import dev.quorate.server.config.text.TextSettings;
 import java.io.File;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code mem:} or {@code file:} URL. It need not be a valid URI, so that {@code "file:" + path} works with spaces and
- * backslashes. Values may be secrets, so no message repeats one.
+ * A {@code mem:}, {@code file:} or database URL. It need not be a valid URI, so that {@code "file:" + path} works with
+ * spaces and backslashes. Values may be secrets, so no message repeats one.
  *
  * @param directory the data directory; null in memory
  * @param parameters decoded values by their names
  */
 record EmbeddedUrl(@Nullable Path directory, Map<String, String> parameters) {
     static EmbeddedUrl parse(String url) {
+        if (!url.startsWith("mem:") && !url.startsWith("file:")) {
+            return ofDatabase(url);
+        }
         String[] parts = url.substring(url.indexOf(':') + 1).split("\\?", 2);
         Map<String, String> parameters = parameters(parts.length == 2 ? parts[1] : "");
         if (parameters.containsKey("data-dir")) {
@@ -29,6 +35,31 @@ record EmbeddedUrl(@Nullable Path directory, Map<String, String> parameters) {
                     "mem: has no name or path, because each one is a new store; parameters follow a \"?\"");
         }
         return new EmbeddedUrl(null, parameters);
+    }
+
+    /**
+     * Takes the settings of the member out of the URL. No parameter of the driver has a dash, so such a name is a
+     * setting or a typo.
+     */
+    private static EmbeddedUrl ofDatabase(String url) {
+        String[] parts = url.split("\\?", 2);
+        StringJoiner driver = new StringJoiner("&", "?", "").setEmptyValue("");
+        StringJoiner own = new StringJoiner("&");
+        for (String parameter : parts.length == 2 ? parts[1].split("&", -1) : new String[0]) {
+            boolean setting = parameter.matches("(?s)[a-z]+-[a-z0-9-]+=.*")
+                    || TextSettings.isSetting(parameter.split("=", 2)[0]);
+            (setting ? own : driver).add(parameter);
+        }
+        Map<String, String> parameters = parameters(own.toString());
+        if (parameters.put(DatabaseFlags.URL, parts[0] + driver) != null) {
+            throw new IllegalArgumentException("the URL names a database already: remove its parameter database-url");
+        }
+        return new EmbeddedUrl(null, parameters);
+    }
+
+    @Override
+    public String toString() {
+        return "EmbeddedUrl" + parameters.keySet();
     }
 
     /** Returns the path in the syntax of the system. */

@@ -3,8 +3,10 @@ package dev.quorate.server.feature;
 
 import dev.quorate.api.model.Member;
 import dev.quorate.raft.spi.RaftLog;
+import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.runtime.Audit;
+import dev.quorate.server.runtime.Environment;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +55,13 @@ public interface MemberFeature extends AutoCloseable {
      * @param ready returns whether the member has caught up and serves clients
      */
     default void start(RaftLog log, BooleanSupplier ready) {}
+
+    /**
+     * Called in place of {@link #findCluster}, {@link #attach}, {@link #start} and {@link #join} if the log is in a
+     * database.
+     */
+    default void startInstance(
+            dev.quorate.server.app.Member member, Environment environment, Volume volume, BooleanSupplier ready) {}
 
     /**
      * Returns a future for which the client ports wait.

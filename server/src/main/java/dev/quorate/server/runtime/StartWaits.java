@@ -14,14 +14,19 @@ import org.jspecify.annotations.Nullable;
 public final class StartWaits {
     private @Nullable Thread waiting;
     private boolean abandoned;
-    private volatile String awaited = "";
+    private volatile Supplier<String> awaited = () -> "";
 
-    /** Returns for whom the autopilot has last waited; empty if it has not. */
+    /** Returns for what the startup waits; empty if it is a majority of the members. */
     public String awaited() {
-        return awaited;
+        return awaited.get();
     }
 
     public void setAwaited(String text) {
+        awaited = () -> text;
+    }
+
+    /** Sets a description that changes during the wait. Any thread may call it. */
+    public void describeBy(Supplier<String> text) {
         awaited = text;
     }
 

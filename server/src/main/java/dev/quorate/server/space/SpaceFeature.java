@@ -2,6 +2,8 @@
 package dev.quorate.server.space;
 
 import dev.quorate.raft.spi.RaftLog;
+import dev.quorate.server.app.Member;
+import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.feature.Actions;
 import dev.quorate.server.feature.FeatureHost;
 import dev.quorate.server.feature.MemberFeature;
@@ -16,7 +18,7 @@ import org.apiguardian.api.API;
 
 /**
  * Runs the {@link SpaceReclaimer} of a member. Every member has it, since it checks whether a snapshot fits. Its thread
- * runs only with the autopilot, or in an embedded store.
+ * runs only with the autopilot, with a database, or in an embedded store.
  */
 @API(status = API.Status.INTERNAL)
 public final class SpaceFeature implements MemberFeature {
@@ -58,6 +60,13 @@ public final class SpaceFeature implements MemberFeature {
         if (autopilot) {
             reclaim();
         }
+    }
+
+    @Override
+    public void startInstance(Member member, Environment environment, Volume volume, BooleanSupplier caughtUp) {
+        reclaimer.complete(SpaceReclaimer.ofInstance(member, volume, environment));
+        ready = caughtUp;
+        reclaim();
     }
 
     /**

@@ -2,6 +2,7 @@
 package dev.quorate.server.config.text;
 
 import dev.quorate.api.platform.GoText;
+import dev.quorate.api.text.SecretFlags;
 import dev.quorate.server.config.InvalidSettingException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -313,7 +314,8 @@ public final class ConfigFile {
 
     private static String mustBe(String expected, Setting setting, Object value, String place) {
         return setting.key() + " in the configuration file" + place + " must be " + expected + ", but is "
-                + (value instanceof String ? "the string \"" + value + "\"" : value);
+                + SecretFlags.hideDatabaseUrls(
+                        value instanceof String ? "the string \"" + value + "\"" : value.toString());
     }
 
     /** Types of scalars without quotes and without a tag. */

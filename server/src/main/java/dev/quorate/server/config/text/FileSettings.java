@@ -2,6 +2,7 @@
 package dev.quorate.server.config.text;
 
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.text.SecretFlags;
 import dev.quorate.files.UserText;
 import dev.quorate.server.config.InvalidSettingException;
 import java.io.IOException;
@@ -72,7 +73,11 @@ public final class FileSettings {
             throw new InvalidSettingException("no YAML parser is on the class path to read " + file
                     + ": add org.snakeyaml:snakeyaml-engine (" + e.getMessage() + " is missing)");
         } catch (RuntimeException e) {
-            throw new InvalidSettingException("error converting YAML to JSON: " + file + ": " + e.getMessage()
+            // The parser indents its excerpts of the file, which may begin within a password.
+            String cause = text.contains(DatabaseFlags.URL)
+                    ? String.valueOf(e.getMessage()).replaceAll(":?\\R {4}.*", "")
+                    : e.getMessage();
+            throw new InvalidSettingException("error converting YAML to JSON: " + file + ": " + cause
                     + (text.contains("\u00a0") ? "; replace the no-break spaces by spaces" : ""));
         }
     }
@@ -91,8 +96,8 @@ public final class FileSettings {
             } else if (SECURITY_SECTIONS.contains(key.toLowerCase(Locale.ROOT))) {
                 throw new InvalidSettingException(key + " in the configuration file must be a section");
             } else { // etcd ignores it, so files with keys of other versions must start
-                warnings.add("unknown key " + key + " in the configuration file" + place(key) + " is ignored"
-                        + declared.adviceFor(key));
+                warnings.add("unknown key " + SecretFlags.hideDatabaseUrls(key) + " in the configuration file"
+                        + place(key) + " is ignored" + declared.adviceFor(key));
             }
         });
     }

@@ -48,7 +48,8 @@ public final class MemberFlags {
      * @param discardsV2Data whether the member may discard the data of etcd's v2 store
      * @param gates the feature gates that are set, by name
      */
-    public record Result(MemberConfig config, boolean discardsV2Data, Map<String, Boolean> gates) {}
+    public record Result(
+            MemberConfig config, boolean discardsV2Data, Map<String, Boolean> gates, DatabaseFlags database) {}
 
     private MemberFlags(Declarations in) {
         this.in = in;
@@ -74,6 +75,7 @@ public final class MemberFlags {
                 in.flag("name", "Member name. Must be unique in the cluster.").text(now.name());
         StorageConfig storage = storage(now.storage());
         boolean discardsV2Data = discardsV2Data();
+        DatabaseFlags database = new DatabaseFlags(in);
         ClientConfig clients = NetworkFlags.clients(in, now.clients());
         PeerConfig peers = NetworkFlags.peers(in, now.peers(), gates);
         TlsFlags tls = new TlsFlags(in);
@@ -91,7 +93,7 @@ public final class MemberFlags {
             in.warn("--feature-gates " + FeatureGate.TXN_MODE_WRITE_WITH_SHARED_BUFFER.text() + "=" + unserved
                     + " has no effect: transactions copy no write buffer");
         }
-        return new Result(config, discardsV2Data, gates);
+        return new Result(config, discardsV2Data, gates, database);
     }
 
     private StorageConfig storage(StorageConfig now) {
@@ -189,7 +191,7 @@ public final class MemberFlags {
         in.group("Requests and limits");
         return now.withQuotaBytes(in.flag(
                                 "quota-backend-bytes",
-                                "Storage quota: the database size in bytes at which writes are rejected. 0 means 2 GiB, or less with the `memory` engine. A negative value disables the quota.")
+                                "Storage quota: the database size in bytes at which writes are rejected. 0 means 2 GiB, or less with the `memory` engine. A negative value disables the quota. With `--database-url`, all instances share one quota, and 0 keeps its current value.")
                         .number(now.quotaBytes()))
                 .withPrefixQuotaFile(in.flag(
                                 "prefix-quota-file",
@@ -237,7 +239,7 @@ public final class MemberFlags {
         refuseIf(!byRevision && !mode.equals("periodic"), "unknown auto-compaction-mode \"" + mode + "\"");
         Setting retention = in.flag(
                 "auto-compaction-retention",
-                "How much history automatic compaction keeps: a duration or a number of hours in `periodic` mode, a number of revisions in `revision` mode. 0 disables automatic compaction. If this is not set and the autopilot is enabled, the autopilot limits the history.");
+                "How much history automatic compaction keeps: a duration or a number of hours in `periodic` mode, a number of revisions in `revision` mode. 0 disables automatic compaction. If this is not set, a member with the autopilot or with `--database-url` limits the history by itself.");
         String text = retention.text(String.valueOf(now.autoRetention()));
         refuseIf(
                 byRevision != wasByRevision && now.autoRetention() != 0 && !retention.isGiven(),

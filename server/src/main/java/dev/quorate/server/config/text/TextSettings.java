@@ -2,6 +2,7 @@
 package dev.quorate.server.config.text;
 
 import dev.quorate.log.Logs;
+import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.InvalidSettingException;
 import dev.quorate.server.config.MemberConfig;
 import java.nio.file.Path;
@@ -61,7 +62,13 @@ public final class TextSettings {
         return new TextSettings(FileSettings.read(declared(), file, warnings), warnings);
     }
 
-    private static Declarations declared() {
+    /** Returns whether a member has a setting with this name. */
+    @API(status = API.Status.INTERNAL)
+    public static boolean isSetting(String name) {
+        return declared().find(name) != null;
+    }
+
+    static Declarations declared() {
         Declarations declared = new Declarations();
         MemberFlags.read(declared, MemberConfig.DEFAULTS);
         return declared;
@@ -80,7 +87,11 @@ public final class TextSettings {
      * @throws InvalidSettingException if a value is not allowed
      */
     public MemberConfig applyTo(MemberConfig base) {
-        return resultFor(base).config();
+        MemberFlags.Result result = resultFor(base);
+        ConfigRules.refuseIf(
+                result.database().isGiven(),
+                "a MemberConfig cannot hold the database-* settings: pass them to EmbeddedMember.Builder");
+        return result.config();
     }
 
     /** Like {@link #applyTo}, but also returns the settings that are not part of the configuration. */

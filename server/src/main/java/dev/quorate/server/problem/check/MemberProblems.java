@@ -71,16 +71,29 @@ public final class MemberProblems {
                     "it runs with --force-new-cluster, which removes all other members at each startup")));
         }
         list.watch(checks::raft);
+        list.watch(checks::alarms);
         LaggingFollowers lag = new LaggingFollowers(checks::followers, environment.clock());
         list.watch(lag::problems, lag);
-        list.watch(checks::resources);
-        list.watch(checks::clients);
-        new SharedSettings(environment.metrics()).show(member, environment);
-        list.watch(new SpaceProblems(
-                member.state(), member.clientCounts()::leaseSources, environment, freeBytes, reserveBytes)::problems);
+        checks.watchOwnState(freeBytes, reserveBytes);
         list.watch(() -> peers.problems(membership));
         list.watch(() ->
                 PeerUrlCheck.problems(urls, membership.member(member.settings().memberId()), membership));
+    }
+
+    /** Adds the checks of an instance whose log is in a database. That log reports its own problems. */
+    public static void watchInstance(Member member, Environment environment, LongSupplier freeBytes) {
+        MemberProblems checks = new MemberProblems(member, environment);
+        environment.problems().watch(checks::alarms);
+        checks.watchOwnState(freeBytes, 0);
+    }
+
+    private void watchOwnState(LongSupplier freeBytes, long reserveBytes) {
+        ProblemList list = environment.problems();
+        list.watch(this::resources);
+        list.watch(this::clients);
+        new SharedSettings(environment.metrics()).show(member, environment);
+        list.watch(new SpaceProblems(
+                member.state(), member.clientCounts()::leaseSources, environment, freeBytes, reserveBytes)::problems);
     }
 
     private long now() {
@@ -106,6 +119,11 @@ public final class MemberProblems {
         if (count > ELECTIONS_MAX) {
             found.add(ProblemCode.QUORUM_ELECTIONS.of("the leader was lost " + count + " times in 15 minutes"));
         }
+        return found;
+    }
+
+    private List<Problem> alarms() {
+        List<Problem> found = new ArrayList<>();
         for (AlarmMember alarm : member.state().alarms().get(AlarmType.NONE)) {
             var owner = member.membership().member(alarm.memberId());
             String id = Long.toHexString(alarm.memberId());
@@ -154,8 +172,9 @@ public final class MemberProblems {
         }
         led = consensus.status().isLeader();
         if (count > PAUSES_MAX) {
-            found.add(ProblemCode.STALL_PAUSES.of(
-                    "the process was paused for over an election timeout " + count + " times in five minutes"));
+            found.add(ProblemCode.STALL_PAUSES.of("the process was paused for over "
+                    + (member.settings().sharedLog() ? "a second " : "an election timeout ") + count
+                    + " times in five minutes"));
         }
         return found;
     }

@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.datadir;
+
+import dev.quorate.api.text.FailureText;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.server.boot.BootException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.apiguardian.api.API;
+
+/**
+ * The locked directory of an instance whose log is in a database. It has no data that outlasts a process.
+ *
+ * <pre>
+ * DATA/instance/quorate-instance.lock  shows that an instance has created the directory
+ * DATA/instance/scratch/               emptied at each startup: the store, and a snapshot that is being loaded
+ * </pre>
+ */
+@API(status = API.Status.INTERNAL)
+public final class InstanceDir implements AutoCloseable {
+    private final Path data;
+    private final Path folder;
+    private final Path lock;
+    private final FileLocks locks = new FileLocks();
+
+    /** Refuses the data directory of a Raft member. Changes nothing. */
+    public InstanceDir(Path data) {
+        if (DataDir.holdsMember(data)) {
+            throw new BootException(
+                    "data dir " + data
+                            + " holds a Raft member, whose keys an instance would not read: choose another data dir. To move these keys to the database, save a snapshot of that member, and import it with \"quoratectl snapshot restore FILE --database-url URL\"");
+        }
+        this.data = data;
+        folder = data.resolve("instance");
+        lock = folder.resolve("quorate-instance.lock");
+    }
+
+    /** Locks the directory, and deletes what an earlier instance has left there. */
+    public void acquire() {
+        try {
+            DurableFiles.createPrivateDirectories(folder);
+            try (Stream<Path> files = Files.list(folder)) {
+                if (files.findAny().isPresent() && !Files.exists(lock)) {
+                    throw new BootException(folder
+                            + " has files that no instance has written: move them away, or choose another data dir");
+                }
+            }
+            if (!locks.tryLock(lock, false)) {
+                throw BootException.inUse("data dir " + data + " is in use by another instance (" + lock
+                        + " is locked): give each instance its own");
+            }
+            DurableFiles.syncDirectory(folder); // no crash may leave a store without the lock file
+            DurableFiles.deleteTree(scratch());
+            DurableFiles.createPrivateDirectories(store());
+        } catch (IOException e) {
+            throw new BootException("cannot write to data dir " + data + ": " + FailureText.withRemedy(e), e);
+        }
+    }
+
+    public Path scratch() {
+        return folder.resolve("scratch");
+    }
+
+    public Path store() {
+        return scratch().resolve("store");
+    }
+
+    @Override
+    public void close() throws IOException {
+        locks.close();
+    }
+}
