@@ -31,6 +31,7 @@ class HistoryLimitTest {
     private long nanos;
     private final MemoryShare keys = new MemoryShare(9 * MIB);
     private boolean alone = true;
+    private boolean shortLived;
     private boolean leads = true;
     private HistoryLimit limit = start();
 
@@ -39,6 +40,11 @@ class HistoryLimitTest {
             @Override
             public boolean isAlone() {
                 return alone;
+            }
+
+            @Override
+            public boolean isShortLived() {
+                return shortLived;
             }
 
             @Override
@@ -95,6 +101,33 @@ class HistoryLimitTest {
         write(50_000, 0);
         assertThat(write(50_000, 0)).isEqualTo(11);
         return list;
+    }
+
+    @Test
+    void boundsTheHistoryIfNoInstanceSeesAWholeGeneration() {
+        alone = false;
+        shortLived = true;
+        quotaBytes = 32 * MIB;
+        revision = 22_000_000_000_000L;
+        compacted = revision;
+        for (int instances = 0; instances < 100; instances++) {
+            limit = start();
+            write(0, 0);
+            write(16, MIB);
+            sizeBytes = (revision - compacted) * MIB / 16;
+            assertThat(sizeBytes).isBetween(MIB, 8 * MIB);
+        }
+    }
+
+    @Test
+    void keepsTheHistoryThatFollowsARaise() {
+        write(0, 0);
+        long raised = 22_000_000_000_000L;
+        revision = raised;
+        compacted = raised;
+        assertThat(write(10, 0)).isEqualTo(raised);
+        assertThat(write(49_999, 0)).isEqualTo(raised);
+        assertThat(write(1, 0)).isEqualTo(raised + 10);
     }
 
     @Test
