@@ -228,7 +228,7 @@ public final class PrefixUsage {
         boolean deferred = large && !put;
         int oldSize = own != null ? own : old == null || deferred ? 0 : sizeOf(old);
         if (put && change.sub() == 0 && size < (1 << SIZE_BITS)) {
-            recent[(int) (change.main() % RECENT_REVISIONS)] = (change.main() << SIZE_BITS) | size;
+            recent[(int) (change.main() % RECENT_REVISIONS)] = (lapOf(change.main()) << SIZE_BITS) | size;
         }
         changeNumber++;
         for (Limit limit : limits) {
@@ -250,9 +250,14 @@ public final class PrefixUsage {
         }
     }
 
+    /** Tells the revisions of one slot apart, since a large one does not fit beside the size. An empty slot has 0. */
+    private static long lapOf(long revision) {
+        return revision / RECENT_REVISIONS + 1;
+    }
+
     private int sizeOf(Stored key) {
         long known = recent[(int) (key.main() % RECENT_REVISIONS)];
-        return key.sub() == 0 && (known >>> SIZE_BITS) == key.main()
+        return key.sub() == 0 && (known >>> SIZE_BITS) == lapOf(key.main())
                 ? (int) known & ((1 << SIZE_BITS) - 1)
                 : sizes.read(key);
     }

@@ -214,6 +214,12 @@ class PrefixUsageTest {
     }
 
     @Test
+    void remembersRecentKeysAtARevisionOfFourteenDigits() {
+        write(() -> writer.raise(22_000_000_000_000L));
+        readsNothingOnTheApplyThreadForALargeDeletionOrARecentKey();
+    }
+
+    @Test
     void keepsTheCountWhenALimitChanges() {
         write(() -> put(Bytes.utf8("/a/k"), 10));
         usage.use(RulesParserTest.parse("reject prefix /a/ bytes=1MiB\nend"));
