@@ -16,6 +16,8 @@ class SecretFlagsTest {
         "--backup-key-file, AGE-SECRET-KEY-1ABC, ***",
         "--backup-key-file, /etc/backup.key, /etc/backup.key",
         "--initial-cluster-token, token, ***",
+        "--database-url, host=db password=secret, ***",
+        "--name, jdbc:postgresql://db?password=secret, jdbc:postgresql:***",
         "--name, a@b?c, a@b?c"
     })
     void hidesSecretsInBothFormsOfAFlag(String flag, String value, String shown) {

@@ -130,6 +130,23 @@ class SettingsTest {
                 .doesNotContain("tulip");
     }
 
+    @Test
+    void runsInMemoryAndWithoutPeersOnADatabase(@TempDir Path folder) throws IOException {
+        String url = "postgres://app:secret@db/app";
+        var read = of(Map.of("database-url", url), Map.of()).member();
+        assertThat(read.config().storage().engine()).isEqualTo("memory");
+        assertThat(read.config().peers().listenUrls()).isEmpty();
+        assertThat(read.toString()).doesNotContain("secret");
+        assertThat(ofFile(folder, "database-url: " + url).member()).isEqualTo(read);
+        assertThat(of(Map.of(), Map.of("QUORATE_DATABASE_URL", url, "QUORATE_DEFAULT_AUTO_COMPACTION_RETENTION", "1h"))
+                        .member())
+                .isEqualTo(read);
+        assertThatThrownBy(
+                        of(Map.of("database-url", url, "wal-dir", "wal", "initial-cluster-state", "existing"), Map.of())
+                                ::member)
+                .hasMessageContainingAll("do not apply", "--wal-dir", "--initial-cluster-state");
+    }
+
     /** Many container images set it. */
     @Test
     void ignoresTheVariableOfTheVersion() {
