@@ -20,6 +20,9 @@ public final class SimulateServer {
     }
 
     private static String run(String profile, long seed, int events) {
+        if (profile.equals("database")) {
+            return new SharedEpisodes(seed).run(events);
+        }
         if (profile.equals("space")) {
             return new SpaceSimulation(seed).run(events);
         }

@@ -87,6 +87,11 @@ final class SimulatedTimer extends AbstractExecutorService implements ScheduledE
         return !running && !tasks.isEmpty() && tasks.first().due <= clock.monotonicNanos();
     }
 
+    /** Returns the time until the first task is due, on the timer's clock. */
+    long delayNanos() {
+        return tasks.isEmpty() ? Long.MAX_VALUE : tasks.first().getDelay(TimeUnit.NANOSECONDS);
+    }
+
     boolean isRunning() {
         return running;
     }

@@ -50,6 +50,7 @@ final class Participant implements SnapshotLoader.Host {
     private static final int APPLIED_ENTRIES_MAX = 256;
     private static final int REPLACED_MAX = 256;
 
+    final Fold fold = new Fold();
     final CompletableFuture<Void> ready = new CompletableFuture<>();
     final CompletableFuture<Void> left = new CompletableFuture<>();
 
@@ -61,7 +62,6 @@ final class Participant implements SnapshotLoader.Host {
     private final Loop loop;
     private final Outbox outbox;
     private final PendingReads reads;
-    private final Fold fold = new Fold();
     private final Presence presence;
     private final SnapshotLoader loader;
     private final SnapshotKeeper keeper;

@@ -97,6 +97,11 @@ public final class SharedConsensus implements Consensus {
         return participant.left.copy();
     }
 
+    /** Returns the last row that the fold has taken. Only for the log's thread. */
+    public SharedLog.Position position() {
+        return participant.fold.position;
+    }
+
     public List<Problem> problems() {
         return participant.problems();
     }

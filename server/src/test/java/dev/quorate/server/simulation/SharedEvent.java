@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+/** The faults, outcomes and conditional rules that a {@link SharedSimulation} counts. */
+enum SharedEvent {
+    LOST_REPLY,
+    LATE_STATEMENT,
+    INTERRUPTED_WAIT,
+    CORRUPT_UPLOAD,
+    FREEZE,
+    KILL,
+    CLEAN_STOP,
+    SNAPSHOT,
+    RESENT_WRITE,
+    CHORE,
+    FENCED_CHORE,
+    WRITE,
+    READ,
+    READ_OF_DEPOSED,
+    WATCH_EVENT,
+    WATCH_OF_LOST_WRITE,
+    RENEWAL,
+    EXPIRY,
+    LOCK,
+    RAISE,
+    REPORTED_LOSS
+}

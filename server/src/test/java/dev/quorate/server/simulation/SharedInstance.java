@@ -1,0 +1,338 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import static dev.quorate.server.simulation.SharedSimulation.SECOND;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.security.PasswordHasher;
+import dev.quorate.api.storage.Bucket;
+import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.api.storage.memory.MapStorageEngine;
+import dev.quorate.raft.spi.Consensus.DropReason;
+import dev.quorate.raft.spi.ConsensusStatus;
+import dev.quorate.schema.AuthCommand;
+import dev.quorate.schema.Buckets;
+import dev.quorate.schema.Command;
+import dev.quorate.schema.CommandContext;
+import dev.quorate.schema.CommandHeader;
+import dev.quorate.schema.CommandStage;
+import dev.quorate.schema.Commands;
+import dev.quorate.schema.RevisionKeys;
+import dev.quorate.server.app.Member;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.datadir.Volume;
+import dev.quorate.server.problem.ProblemList;
+import dev.quorate.server.runtime.Credentials;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.MemberSettings;
+import dev.quorate.server.runtime.Pools;
+import dev.quorate.server.shared.SharedMember;
+import dev.quorate.server.shared.log.SharedConsensus;
+import dev.quorate.server.simulation.SharedHistory.State;
+import dev.quorate.server.space.SpaceReclaimer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One process of a {@link SharedSimulation}. It reports what it applies to the models. */
+final class SharedInstance {
+    private static final List<ProblemCode> NEED_A_CAUSE =
+            List.of(ProblemCode.DATABASE_UNUSABLE, ProblemCode.DATABASE_CLOCK, ProblemCode.DATABASE_DIFFERS);
+    private static final Map<ProblemCode, String> TEXTS =
+            Stream.of(ProblemCode.values()).collect(Collectors.toMap(code -> code, ProblemCode::text));
+
+    final long id;
+    final SharedConnection connection;
+    final Member member;
+    final SharedConsensus log;
+    State state;
+    /** Whether it adds another role than the log says. */
+    boolean writesWrongly;
+    /** Why a small heap has ended its startup. */
+    String refusal = "";
+
+    private final SharedSimulation world;
+    private final boolean smallHeap;
+    private final SimulatedTimer loop;
+    private final SimulatedTimer timer;
+    private final SimulatedTimer pool;
+    private final Map<Long, State> states = new HashMap<>(); // by revision, also lost ones
+    private long termBefore; // the current step
+    private long frozenUntil;
+    private boolean published;
+    private boolean stopping;
+    private boolean dead;
+
+    /**
+     * Starts an instance.
+     *
+     * @param quotaBytes 0 to accept the quota of the log
+     * @param heapBytes 0 for an engine on disk
+     */
+    SharedInstance(SharedSimulation world, long id, long quotaBytes, long heapBytes) {
+        this.world = world;
+        this.id = id;
+        smallHeap = heapBytes != 0;
+        state = world.history.empty;
+        int drift = world.dice(2 * MemberClock.DRIFT_PER_MILLE_MAX + 1) - MemberClock.DRIFT_PER_MILLE_MAX;
+        MemberClock clock = new MemberClock(world::nanos, (world.dice(2000) - 1000) * SECOND, drift);
+        loop = new SimulatedTimer(clock, this::failed);
+        timer = new SimulatedTimer(clock, this::failed);
+        pool = new SimulatedTimer(clock, this::failed);
+        connection = new SharedConnection(world);
+        Environment environment = new Environment(
+                clock,
+                Metrics.NONE,
+                timer,
+                new Pools(pool, pool, pool, pool, timer),
+                new RowFiles(),
+                new Credentials(new PlainPasswords(), pool, null),
+                null,
+                this::failed,
+                new MemoryBudget(smallHeap ? heapBytes : 1L << 30),
+                new ProblemList(clock, Metrics.NONE));
+        MemberConfig config =
+                MemberConfig.DEFAULTS.withName("i" + id).withService(service -> service.withQuotaBytes(quotaBytes));
+        SharedMember shared = SharedMember.assemble(
+                new MemberSettings(SharedDatabase.STORE_ID, id, config, smallHeap, true),
+                new SharedMember.Ports(
+                        environment, new MapStorageEngine(Buckets.ALL), connection, loop, world::dice, null),
+                world.options);
+        member = shared.member();
+        log = shared.log();
+        member.applyParts().applier().prepend(Observer::new);
+        SpaceReclaimer space = SpaceReclaimer.ofInstance(member, Volume.UNLIMITED, environment);
+        space.enable(() -> published);
+        var unusedTicks =
+                timer.scheduleWithFixedDelay(() -> space.tick(clock.monotonicNanos()), 0, 250, TimeUnit.MILLISECONDS);
+        log.start();
+        var unused =
+                log.ready().thenComposeAsync(joined -> member.publish(), pool).thenRun(() -> published = true);
+    }
+
+    private static final class PlainPasswords implements PasswordHasher {
+        @Override
+        public Bytes hash(Bytes password, int cost) {
+            return password;
+        }
+
+        @Override
+        public boolean matches(Bytes password, Bytes hash) {
+            return password.equals(hash);
+        }
+    }
+
+    /** Sees each command, and the rows that it writes. */
+    private final class Observer implements CommandStage, WriteBatch.Visitor {
+        private final CommandStage next;
+        private final List<KeyValue> changes = new ArrayList<>();
+        private long revision;
+
+        Observer(CommandStage next) {
+            this.next = next;
+        }
+
+        @Override
+        public <R> R apply(Command<R> command, CommandContext context) {
+            if (command instanceof Command.LeaseRevoke chore && chore.id() < 0) {
+                world.tally.count(SharedEvent.CHORE);
+                world.require(-chore.id() >= termBefore, "no command of a past term is applied", chore, termBefore);
+            }
+            int size = context.batch().size();
+            int bytes = context.batch().sizeBytes();
+            try {
+                if (writesWrongly && command instanceof AuthCommand.RoleAdd) {
+                    next.apply(new AuthCommand.RoleAdd(Bytes.utf8(WrongWrite.WRONG)), context);
+                }
+                return next.apply(command, context);
+            } finally {
+                revision = 0;
+                changes.clear();
+                context.batch().forEachSince(size, bytes, this);
+                if (revision != 0) {
+                    adopt(world.history.next(state, revision, List.copyOf(changes), log.position()));
+                }
+            }
+        }
+
+        @Override
+        public void put(Bucket bucket, byte[] data, int keyFrom, int keyLength, int valueFrom, int valueLength) {
+            if (bucket.equals(Buckets.KEY)) {
+                revision = RevisionKeys.main(Bytes.copyOf(data, keyFrom, keyLength));
+                if (valueLength > 0) {
+                    changes.add(KeyValue.decode(Bytes.copyOf(data, valueFrom, valueLength)));
+                }
+            }
+        }
+
+        @Override
+        public void delete(Bucket bucket, byte[] data, int keyFrom, int keyLength) {
+            if (bucket.equals(Buckets.LEASE)) {
+                world.leases.ended(Buckets.longValue(Bytes.copyOf(data, keyFrom, keyLength)), log.position());
+            }
+        }
+    }
+
+    private void adopt(State next) {
+        state = next;
+        State at = next;
+        while (at != null && !at.equals(states.put(at.revision, at))) {
+            at = at.parent;
+        }
+    }
+
+    State stateAt(long revision) {
+        State found = states.get(revision);
+        if (found == null) {
+            throw world.violated("a response has a revision that exists", this, revision);
+        }
+        return found;
+    }
+
+    /** Proposes a command without an effect, which names the term in which this instance believes to lead. */
+    void proposeChore() {
+        ConsensusStatus status = log.status();
+        if (status.isLeader()) {
+            log.proposeInTerm(
+                    Commands.encode(new CommandHeader(0, "root", 0), new Command.LeaseRevoke(-status.term())),
+                    status.term(),
+                    reason -> world.tally.countIf(SharedEvent.FENCED_CHORE, reason == DropReason.NOT_LEADER));
+        }
+    }
+
+    private void failed(Throwable cause) {
+        if (smallHeap && !published) {
+            refusal = String.valueOf(cause.getMessage());
+            kill();
+        } else {
+            throw world.violated("no instance fails", this, cause, List.of(cause.getStackTrace()));
+        }
+    }
+
+    /** Returns a time in which no task becomes due, even on a fast clock. */
+    long idleNanos() {
+        return isFrozen() ? frozenUntil - world.nanos() : Math.min(loop.delayNanos(), timer.delayNanos()) / 21 * 20;
+    }
+
+    void addReady(List<Runnable> ready) {
+        if (isFrozen()) {
+            return;
+        }
+        if (loop.isReady()) {
+            ready.add(this::step);
+        }
+        if (timer.isReady()) {
+            ready.add(timer::runOne);
+        }
+        if (pool.isReady()) {
+            ready.add(pool::runOne);
+        }
+    }
+
+    private void step() {
+        State before = state;
+        termBefore = log.status().term();
+        loop.runOne();
+        State common = world.history.reached(log.position(), state);
+        world.require(
+                (state.equals(before) || state.equals(common))
+                        && common.revision == member.state().store().revision(),
+                "all instances have the same keys after the same row",
+                this,
+                common);
+        adopt(common); // it may have loaded a snapshot
+        if (world.dice(3) == 0) {
+            member.dispatchWatchEvents();
+        }
+        for (ProblemCode code : NEED_A_CAUSE) {
+            world.require(
+                    !reports(code) || world.excused.contains(code), "no problem is reported without a cause", this);
+        }
+        world.require(
+                !reports(ProblemCode.DATABASE_LOSS) || connection.mayHaveSeenLoss,
+                "no loss is reported without a cause",
+                this);
+    }
+
+    boolean reports(ProblemCode code) {
+        for (Problem problem : log.problems()) {
+            if (problem.code().equals(TEXTS.get(code))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    Services services() {
+        return member.services();
+    }
+
+    /** Passes a response on, unless the process has ended. */
+    <T> void ask(CompletableFuture<T> request, Consumer<T> then) {
+        var unused = request.whenComplete((response, failure) -> {
+            if (failure != null) {
+                world.require(
+                        EtcdException.causeOf(failure) instanceof EtcdException,
+                        "a request fails only with an etcd error",
+                        failure);
+            } else if (!dead) {
+                try {
+                    then.accept(response);
+                } catch (RuntimeException e) {
+                    throw world.violated("a response is well-formed", response, e);
+                }
+            }
+        });
+    }
+
+    boolean serves() {
+        return published && !stopping && !dead && !isFrozen();
+    }
+
+    boolean isDead() {
+        return dead;
+    }
+
+    private boolean isFrozen() {
+        return world.nanos() < frozenUntil;
+    }
+
+    /** Freezes the process for a time; 0 wakes it. */
+    void freeze(long nanos) {
+        world.tally.countIf(SharedEvent.FREEZE, nanos > 0);
+        frozenUntil = world.nanos() + nanos;
+    }
+
+    void kill() {
+        world.tally.countIf(SharedEvent.KILL, !stopping);
+        dead = true;
+        world.instances.remove(this);
+    }
+
+    void stop() {
+        world.tally.count(SharedEvent.CLEAN_STOP);
+        stopping = true;
+        var unused = member.drain().thenCompose(drained -> log.leave()).thenRun(this::kill);
+        world.after(3 * SECOND, this::kill);
+    }
+
+    @Override
+    public String toString() {
+        return "instance " + Long.toHexString(id) + (published ? "" : " (starting)") + " at row "
+                + log.position().row() + " "
+                + log.problems().stream().map(Problem::cause).toList();
+    }
+}
