@@ -43,13 +43,14 @@ public final class BlockingWatchHistory implements WatchHistory {
 
     @Override
     public long compactRevision() {
-        return Math.max(floor, history.compactRevision());
+        // A watch that began at the floor would get a progress notification for a revision that it has not received.
+        return Math.max(floor < 0 ? floor : floor + 1, history.compactRevision());
     }
 
     @Override
     public void changes(long fromMain, long toMain, ChangeVisitor visitor) {
         blockWhileReplaced(() -> {
-            if (fromMain < floor) {
+            if (fromMain <= floor) {
                 throw EtcdError.COMPACTED.exception();
             }
             history.changes(fromMain, toMain, visitor);

@@ -128,7 +128,6 @@ final class LeaseTimers {
                 LOG.atWarn()
                         .addKeyValue("outage", DurationText.format(stalledNanos))
                         .log("extended the leases, because they could not be renewed through the database");
-                due.add(LogCommand.OUTAGE.entry());
             }
         }
         due.addAll(probed);

@@ -117,7 +117,7 @@ final class SharedClients {
     void ask(SharedInstance instance) {
         switch (world.dice(16)) {
             case 0, 1, 2 -> {
-                var unused = put(instance, world.leases.someId(), 0);
+                var unused = put(instance, world.leases.someId());
             }
             case 3, 4 -> swap(instance);
             case 5, 6, 7 -> read(instance, false, state -> {});
@@ -137,15 +137,14 @@ final class SharedClients {
         }
     }
 
-    private PutRequest newPut(int padding) {
+    private PutRequest newPut() {
         written++;
-        return PutRequest.of(
-                Bytes.utf8("k" + world.dice(6)), Bytes.utf8("<value " + written + ">" + " ".repeat(padding)));
+        return PutRequest.of(Bytes.utf8("k" + world.dice(6)), Bytes.utf8("<value " + written + ">"));
     }
 
-    CompletableFuture<PutResponse> put(SharedInstance instance, long lease, int padding) {
+    CompletableFuture<PutResponse> put(SharedInstance instance, long lease) {
         Request request = new Request(instance);
-        PutRequest put = newPut(padding).withLease(lease);
+        PutRequest put = newPut().withLease(lease);
         CompletableFuture<PutResponse> response = instance.services().kv().put(put);
         instance.ask(response, done -> requireStored(request.answered(done.header(), true), put));
         return response;
@@ -166,7 +165,7 @@ final class SharedClients {
 
     private void swap(SharedInstance instance) {
         Request request = new Request(instance);
-        PutRequest put = newPut(0);
+        PutRequest put = newPut();
         long expected = modified(request.kept, put.key());
         Compare unchanged = Compare.number(put.key(), CompareTarget.MOD, CompareResult.EQUAL, expected);
         instance.ask(

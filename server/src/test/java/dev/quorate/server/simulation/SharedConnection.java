@@ -36,6 +36,7 @@ final class SharedConnection implements SharedLog {
     @Nullable
     FakeDatabase clone;
 
+    long cutOffUntil;
     boolean mayHaveSeenLoss;
     /** When the last append that has succeeded was sent. */
     long confirmedNanos;
@@ -92,6 +93,10 @@ final class SharedConnection implements SharedLog {
         }
 
         CompletableFuture<T> send(Runnable statement) {
+            if (world.nanos() < cutOffUntil) {
+                fail(latency(), SharedDatabase.AWAY);
+                return result;
+            }
             boolean late = world.tally.applies(SharedEvent.LATE_STATEMENT, strikes());
             if (late) {
                 fail(latency(), SharedDatabase.AWAY);

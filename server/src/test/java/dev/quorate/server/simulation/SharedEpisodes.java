@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.simulation;
 
-import dev.quorate.api.model.PutRequest;
 import static dev.quorate.server.simulation.SharedSimulation.MILLI;
 import static dev.quorate.server.simulation.SharedSimulation.SECOND;
 
@@ -12,10 +11,12 @@ import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.AuthUserAddRequest;
 import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.raft.spi.FakeDatabase;
 import dev.quorate.raft.spi.FakeDatabase.Tables;
 import dev.quorate.raft.spi.SharedLog.Position;
 import dev.quorate.raft.spi.SharedLog.Row;
@@ -51,6 +52,7 @@ final class SharedEpisodes {
         FULL_STORE,
         WRONG_CLOCK,
         MEMORY_SNAPSHOT,
+        STARTUP_ACROSS_A_LOSS,
         LONG_FREEZE,
         CLONE,
         DAMAGED_TABLES,
@@ -109,6 +111,7 @@ final class SharedEpisodes {
             case FULL_STORE -> fillStore();
             case WRONG_CLOCK -> loseOutsideThePromise(true);
             case MEMORY_SNAPSHOT -> loseOutsideThePromise(false);
+            case STARTUP_ACROSS_A_LOSS -> startAcrossLoss();
             case LONG_FREEZE -> freezeLong();
             case CLONE -> runClone();
             case DAMAGED_TABLES -> damageTables();
@@ -151,7 +154,7 @@ final class SharedEpisodes {
     }
 
     private CompletableFuture<PutResponse> put(SharedInstance instance) {
-        return world.clients.put(instance, 0, 0);
+        return world.clients.put(instance, 0);
     }
 
     private void replenish() {
@@ -187,6 +190,7 @@ final class SharedEpisodes {
     private void settle() {
         database.heal();
         world.instances.forEach(one -> one.freeze(0));
+        world.instances.forEach(one -> one.connection.cutOffUntil = 0);
         world.pass(3 * SECOND);
         replenish();
         awaitService();
@@ -235,8 +239,9 @@ final class SharedEpisodes {
     private void disturbInstance() {
         replenish();
         SharedInstance instance = any();
-        switch (world.dice(5)) {
+        switch (world.dice(6)) {
             case 0 -> instance.kill();
+            case 2 -> instance.connection.cutOffUntil = world.nanos() + world.dice(1000 << world.dice(7)) * MILLI;
             case 1 -> {
                 if (instance.serves()) {
                     instance.stop();
@@ -297,10 +302,20 @@ final class SharedEpisodes {
         world.excused.add(ProblemCode.DATABASE_UNUSABLE);
         world.promised = !commits;
         database.faultsPerMille = world.dice(2) * 10;
+        if (world.dice(2) == 0) { // so that no snapshot has the identity of the deposed server
+            database.primary.restart();
+            passUpTo(2);
+        }
+        FakeDatabase former = database.primary;
         database.depose(commits);
+        any().kill();
+        replenish();
         any().connection.reconnect();
         for (int step = 0; step < 4; step++) {
             passUpTo(15);
+            if (world.dice(8) == 0) {
+                former.restart();
+            }
             disturbInstance();
         }
         if (commits) { // an instance may take either server for the replaced one, and names this remedy
@@ -376,9 +391,9 @@ final class SharedEpisodes {
         pauseMillis = 500;
         SharedLeases.Held hour = world.leases.grant(any(), 3600);
         world.pass(30 * SECOND);
-        SharedLeases.Held brief = world.leases.grant(any(), 10);
+        SharedLeases.Held brief = world.leases.grant(any(), 25);
         world.pass(SECOND);
-        passUpTo(7);
+        passUpTo(20);
         database.readOnly = true;
         database.primary.failWith(world.dice(2) == 0 ? SharedDatabase.AWAY : null);
         awaitReport(ProblemCode.DATABASE_UNAVAILABLE);
@@ -390,12 +405,12 @@ final class SharedEpisodes {
             passUpTo(10);
         }
         database.heal();
-        world.pass(9 * SECOND);
+        world.pass(23 * SECOND);
         world.require(!brief.hasEnded(), "after an outage, a short lease has its whole TTL");
         awaitService();
         long left =
                 world.get(any().services().leases().timeToLive(hour.id, false)).ttlSeconds();
-        world.require(left > 3500 && left < 3575, "an outage does not renew a long lease", left);
+        world.require(left > 3480 && left < 3570, "an outage does not renew a long lease", left);
         world.get(world.leases.revoke(any(), hour));
     }
 
@@ -478,6 +493,11 @@ final class SharedEpisodes {
         world.require(
                 Stream.generate(watch::poll).takeWhile(Objects::nonNull).anyMatch(one -> one.compactRevision() > lost),
                 "a witness ends its watches as compacted");
+        if (database.readOnly) {
+            for (long start = lost; start < lost + 20; start++) {
+                requireSilentWatch(witness, start);
+            }
+        }
         watch.close();
         database.heal();
         awaitService();
@@ -485,6 +505,34 @@ final class SharedEpisodes {
                 world.get(put(witness)).header().revision() > lost + 1000,
                 "a witness raises the revision above its own");
         database.clockOffsetMicros += wrongClock ? 1000 * DAY_MICROS : 0;
+    }
+
+    private void requireSilentWatch(SharedInstance witness, long start) {
+        WatchStream watch = witness.services().watches().open(() -> {});
+        watch.create(WatchCreateRequest.of(KvClients.ALL).from(start));
+        witness.member.dispatchWatchEvents();
+        watch.requestProgress();
+        world.require(
+                Stream.generate(watch::poll)
+                        .takeWhile(Objects::nonNull)
+                        .allMatch(one -> one.created() || one.canceled()),
+                "a witness serves no new watch until the raise");
+        watch.close();
+    }
+
+    /** The only witnesses of a loss have applied the lost rows, but have not joined yet. */
+    private void startAcrossLoss() {
+        world.promised = false;
+        Tables backup = database.primary.backup();
+        passUpTo(3);
+        long lost = world.get(put(any())).header().revision();
+        database.readOnly = true;
+        replaceAll();
+        world.await(10, "an instance loads the store", () -> all(one -> one.state.revision >= lost));
+        database.rewind(backup);
+        database.heal();
+        awaitService();
+        world.require(all(one -> one.state.revision > lost), "a witness raises the revision above its own");
     }
 
     /** An instance sleeps until its rows are truncated. That is no loss, and nobody waits for it. */

@@ -73,6 +73,7 @@ final class Participant implements SnapshotLoader.Host {
 
     private Server server = new Server("", 0);
     private String verifiedIdentity = ""; // of the last server that had the last applied row
+    private String confirmedIdentity = ""; // of the last server that has confirmed an append
     private boolean loading = true;
     private boolean serving; // it has joined since the last load
     private boolean leaving;
@@ -93,6 +94,8 @@ final class Participant implements SnapshotLoader.Host {
     private boolean hintsWork;
     private boolean pollDue;
     private boolean appendDue;
+    private boolean outageDue; // the next batch gives the leases time on all instances
+    private long appendedTerm; // after the last own append that has succeeded
 
     Participant(
             long self, SharedConsensus.Ports ports, LogOptions options, Loop loop, Outbox outbox, PendingReads reads) {
@@ -237,8 +240,12 @@ final class Participant implements SnapshotLoader.Host {
             }
             return;
         }
-        if (!outbox.isOpen() && (appendDue || leaves || outbox.hasProposals())) {
+        if (!outbox.isOpen() && (appendDue || outageDue || leaves || outbox.hasProposals())) {
             List<Batch.Item> own = new ArrayList<>(presence.dueItems(currentNanos));
+            if (outageDue) {
+                own.add(new Batch.Item(Batch.Type.COMMAND, 0, LogCommand.OUTAGE.entry()));
+                outageDue = false;
+            }
             if (leads()) {
                 replica.leaseCommands(leaves)
                         .forEach(command -> own.add(new Batch.Item(Batch.Type.COMMAND, fold.term, command)));
@@ -275,6 +282,10 @@ final class Participant implements SnapshotLoader.Host {
             long tookNanos = loop.now() - appendDueNanos;
             boolean confirmed = meet(tail.server()) && tail.appended() != 0;
             if (confirmed) {
+                if (!confirmedIdentity.equals(server.identity())) {
+                    replace(confirmedIdentity);
+                    confirmedIdentity = server.identity();
+                }
                 confirmedRow = tail.appended();
                 confirmedNanos = sentNanos;
                 helloRow = session == 0 ? confirmedRow : helloRow;
@@ -288,8 +299,13 @@ final class Participant implements SnapshotLoader.Host {
     private void appended(long tookNanos) {
         boolean outage = tookNanos > OUTAGE_NANOS;
         if (outage) {
+            // A new leader may not have seen the outage. If the leader has stayed in contact, it was only this
+            // instance's.
+            boolean leaderFailed = fold.term != appendedTerm || presence.isLeaderSilent(loop.now());
+            outageDue |= serving && (leads() || (leaderFailed && appends.failure() != null));
             presence.excuseAll(loop.now());
         }
+        appendedTerm = fold.term;
         appendDue = serving
                 && replica.appended(outage || appends.failure() != null ? Math.max(1, tookNanos) : 0, outage, leads());
         appendDueNanos = loop.now() + heartbeatNanos();
@@ -303,16 +319,14 @@ final class Participant implements SnapshotLoader.Host {
         }
         if (!server.identity().isEmpty()) {
             log.reconnect(); // other connections may lead to another server
-            if (replaced.contains(answering.identity()) || fold.identities.contains(answering.identity())) {
+            fold.identities.stream()
+                    .filter(one -> !one.equals(fold.identities.getLast()))
+                    .forEach(this::replace);
+            if (replaced.contains(answering.identity())) {
                 throw new SharedLogException(
                         Kind.UNUSABLE,
                         "a database server has answered that another one had replaced, so two servers may act as the primary",
                         "let the URL lead only to the current primary. If the former one is meant to be the primary again, restart it");
-            }
-            replaced.addAll(fold.identities);
-            replaced.add(server.identity());
-            while (replaced.size() > REPLACED_MAX) {
-                replaced.remove(replaced.iterator().next());
             }
             LOG.warn(
                     "the database was restarted, restored or replaced, so the revision is raised and watches end as compacted");
@@ -321,6 +335,16 @@ final class Participant implements SnapshotLoader.Host {
         presence.excuseAll(loop.now());
         beginAgain();
         return false;
+    }
+
+    /**
+     * Only a later hello shows that a server was replaced. A mere answer of another one may come from a deposed
+     * primary.
+     */
+    private void replace(String identity) {
+        if (replaced.add(identity) && replaced.size() > REPLACED_MAX) {
+            replaced.remove(replaced.iterator().next());
+        }
     }
 
     private void beginAgain() {
@@ -448,7 +472,7 @@ final class Participant implements SnapshotLoader.Host {
     }
 
     private void suspend() {
-        if (ready.isDone()) {
+        if (row() > 0) {
             floor = replica.suspend();
             serving = false;
             helloRow = 0;

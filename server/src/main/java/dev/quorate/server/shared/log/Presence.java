@@ -51,7 +51,7 @@ final class Presence {
     /** Returns the claim or the drops that are due, given that all rows up to a time are applied. */
     List<Batch.Item> dueItems(long nanos) {
         if (fold.leader != self) {
-            return silence(fold.leader, nanos) > TAKEOVER_NANOS
+            return isLeaderSilent(nanos)
                     ? List.of(new Batch.Item(Batch.Type.CLAIM, fold.term, Bytes.EMPTY))
                     : List.of();
         }
@@ -62,6 +62,10 @@ final class Presence {
             }
         }
         return drops;
+    }
+
+    boolean isLeaderSilent(long nanos) {
+        return silence(fold.leader, nanos) > TAKEOVER_NANOS;
     }
 
     private long silence(long id, long nanos) {
