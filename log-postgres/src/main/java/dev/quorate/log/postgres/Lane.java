@@ -1,0 +1,224 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.log.postgres;
+
+import dev.quorate.raft.spi.SharedLogException;
+import dev.quorate.raft.spi.SharedLogException.Kind;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Runs calls in order, on one thread with one connection. Both are created on demand. Thread-safe. */
+final class Lane {
+    /** The number of calls of {@link #tick} per network timeout. */
+    static final int TICKS_PER_TIMEOUT = 10;
+
+    /** The network timeout covers only reads. This limit covers writes, logins and the queue too. */
+    private static final int TICKS_MAX = 15;
+
+    /** A thread that hangs in spite of an abort is replaced, but such threads must not pile up. */
+    private static final int THREADS_MAX = 2;
+
+    private final String name;
+    private final Connector connector;
+    private final int timeoutMillis;
+    private final Deque<Call<?>> queue = new ArrayDeque<>();
+    private @Nullable Worker worker;
+    private int threads;
+    private boolean closed;
+
+    interface Work<T> {
+        T run(Session session) throws SQLException;
+    }
+
+    private static final class Call<T> {
+        final CompletableFuture<T> result = new CompletableFuture<>();
+        final Work<T> work;
+        int ticks;
+
+        Call(Work<T> work) {
+            this.work = work;
+        }
+    }
+
+    Lane(String name, Connector connector, int timeoutMillis) {
+        this.name = name;
+        this.connector = connector;
+        this.timeoutMillis = timeoutMillis;
+    }
+
+    static Thread thread(String name, Runnable body) {
+        Thread thread = new Thread(body, "quorate-database-" + name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    synchronized <T> CompletableFuture<T> submit(Work<T> work) {
+        if (closed) {
+            return CompletableFuture.failedFuture(closedFailure());
+        }
+        Call<T> call = new Call<>(work);
+        queue.add(call);
+        wake();
+        return call.result;
+    }
+
+    private synchronized void wake() {
+        if (worker == null && threads < THREADS_MAX && !queue.isEmpty()) {
+            Worker next = new Worker();
+            next.thread.start();
+            worker = next;
+            threads++;
+        }
+        notifyAll();
+    }
+
+    /** Closes the connection after the running call. */
+    synchronized void reconnect() {
+        if (worker != null) {
+            worker.stale = true;
+            notifyAll();
+        }
+    }
+
+    /** Fails overdue calls. */
+    void tick() {
+        List<Call<?>> overdue = new ArrayList<>();
+        synchronized (this) {
+            for (Call<?> call : queue) {
+                if (++call.ticks > TICKS_MAX) {
+                    overdue.add(call);
+                }
+            }
+            queue.removeAll(overdue);
+            Call<?> running = worker == null ? null : worker.running;
+            if (running != null && ++running.ticks > TICKS_MAX) {
+                dismiss(overdue);
+            }
+        }
+        for (Call<?> call : overdue) {
+            call.result.completeExceptionally(new SharedLogException(
+                    Kind.UNAVAILABLE,
+                    "the database has not answered within " + timeoutMillis * TICKS_MAX / TICKS_PER_TIMEOUT + " ms",
+                    Failures.REACH));
+        }
+    }
+
+    /** Fails all calls, and closes the connection at once. */
+    void abort(boolean forGood) {
+        List<Call<?>> pending;
+        synchronized (this) {
+            closed |= forGood;
+            pending = new ArrayList<>(queue);
+            queue.clear();
+            dismiss(pending);
+        }
+        pending.forEach(call -> call.result.completeExceptionally(closedFailure()));
+    }
+
+    private synchronized void dismiss(List<Call<?>> failed) {
+        Worker former = worker;
+        worker = null;
+        if (former != null && former.running != null) {
+            failed.add(former.running);
+            Session session = former.session;
+            if (session == null) {
+                former.thread.interrupt(); // it may wait for a pool
+            } else {
+                thread("abort", session::abort).start();
+            }
+        }
+        wake();
+    }
+
+    private static SharedLogException closedFailure() {
+        return new SharedLogException(
+                Kind.UNAVAILABLE, "the connection to the database was closed", "start the instance again");
+    }
+
+    private final class Worker {
+        final Thread thread = thread(name, this::run);
+        volatile @Nullable Session session;
+
+        @Nullable
+        Call<?> running;
+
+        boolean stale;
+
+        private void run() {
+            try {
+                while (isCurrent()) {
+                    Call<?> call = next();
+                    if (call == null) {
+                        disconnect();
+                    } else {
+                        perform(call);
+                    }
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } finally {
+                disconnect();
+                synchronized (Lane.this) {
+                    worker = isCurrent() ? null : worker;
+                    threads--;
+                    wake();
+                }
+            }
+        }
+
+        private boolean isCurrent() {
+            synchronized (Lane.this) {
+                return equals(worker);
+            }
+        }
+
+        /** Returns null if the connection has to be closed. */
+        private @Nullable Call<?> next() throws InterruptedException {
+            synchronized (Lane.this) {
+                running = null;
+                while (isCurrent() && !stale && queue.isEmpty()) {
+                    Lane.this.wait();
+                }
+                if (isCurrent() && !stale) {
+                    running = queue.remove();
+                    running.ticks = 0;
+                }
+                stale = false;
+                return running;
+            }
+        }
+
+        private <T> void perform(Call<T> call) {
+            boolean prepared = false;
+            try {
+                Session open = session;
+                if (open == null) {
+                    open = new Session(connector.open());
+                    session = open;
+                    open.prepare(timeoutMillis);
+                }
+                prepared = true;
+                if (!call.result.isDone()) {
+                    call.result.complete(call.work.run(open));
+                }
+            } catch (SQLException | RuntimeException | LinkageError | VirtualMachineError | AssertionError e) {
+                call.result.completeExceptionally(Failures.of(e));
+                if (!prepared || !Failures.keepsConnection(e)) {
+                    disconnect();
+                }
+            }
+        }
+
+        private void disconnect() {
+            Session open = session;
+            if (open != null) {
+                open.close();
+                session = null;
+            }
+        }
+    }
+}

@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.log.postgres;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.raft.spi.SharedLog;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Each call is one statement, which runs a routine of {@code schema.sql}. */
+final class PostgresLog implements SharedLog {
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
+            1, body -> Lane.thread("timer", body), new ThreadPoolExecutor.DiscardPolicy());
+    private final int client = new SecureRandom().nextInt();
+    private final Schema schema;
+    private final boolean notifies;
+    private final int timeoutMillis;
+    private final Lane appends;
+    private final Lane reads;
+    private final Lane chores;
+    private final Lane listener;
+    private volatile long storeId;
+    private volatile @Nullable Hints hints;
+
+    PostgresLog(Connector connector, Schema schema, boolean notifies, int timeoutMillis) {
+        this.schema = schema;
+        this.notifies = notifies;
+        this.timeoutMillis = timeoutMillis;
+        appends = new Lane("append", connector, timeoutMillis);
+        reads = new Lane("read", connector, timeoutMillis);
+        chores = new Lane("chores", connector, timeoutMillis);
+        listener = new Lane("listen", connector, timeoutMillis);
+        int tick = timeoutMillis / Lane.TICKS_PER_TIMEOUT;
+        var unused = timer.scheduleWithFixedDelay(() -> lanes().forEach(Lane::tick), tick, tick, TimeUnit.MILLISECONDS);
+    }
+
+    private List<Lane> lanes() {
+        return List.of(appends, reads, chores, listener);
+    }
+
+    private <T> CompletableFuture<T> call(Lane lane, String sql, Session.Reader<T> reader, Object... arguments) {
+        return lane.submit(session -> {
+            try {
+                return session.query(schema.qualify(sql), reader, arguments);
+            } catch (SQLException e) {
+                throw schema.explain(e, session);
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<Long> open() {
+        return chores.submit(schema::open).thenApply(id -> {
+            storeId = id;
+            hints = notifies ? new Hints(id, chores, listener, timer, timeoutMillis / 2) : null;
+            return id;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Tail> read(Position known) {
+        return call(
+                reads,
+                "SELECT * FROM \"quorate\".read_v1(?, ?, ?)",
+                result -> tail(result, page(result), 0),
+                storeId,
+                known.row(),
+                known.link());
+    }
+
+    @Override
+    public CompletableFuture<Tail> append(String identity, Position known, Bytes data, boolean announce) {
+        Session.Reader<Tail> reader = result -> {
+            rejectWarnings(result);
+            List<Row> rows = page(result);
+            byte[] link = result.getBytes("own_link");
+            if (link == null) {
+                return tail(result, rows, 0);
+            }
+            long own = result.getLong("head");
+            if (own == known.row() + rows.size() + 1) {
+                rows.add(new Row(new Position(own, Bytes.wrap(link)), data));
+            }
+            Hints active = hints;
+            if (announce && active != null) {
+                active.announce(own);
+            }
+            return tail(result, rows, own);
+        };
+        return call(
+                appends,
+                "CALL \"quorate\".append_v1(?, ?, ?, ?, ?, ?)",
+                reader,
+                storeId,
+                known.row(),
+                known.link(),
+                identity,
+                client,
+                data);
+    }
+
+    /**
+     * PostgreSQL reports an interrupted wait for the standby as a success with a warning. Class 00 is a mere notice.
+     */
+    private static void rejectWarnings(ResultSet result) throws SQLException {
+        for (SQLWarning each = result.getStatement().getWarnings(); each != null; each = each.getNextWarning()) {
+            if (!"00000".equals(each.getSQLState())) {
+                throw new SQLException("an append may not be durable: " + each.getMessage(), "QW001");
+            }
+        }
+    }
+
+    private static Server server(ResultSet result) throws SQLException {
+        return new Server(result.getString("identity"), result.getLong("clock"));
+    }
+
+    private static Tail tail(ResultSet result, List<Row> rows, long appended) throws SQLException {
+        return new Tail(
+                server(result), Match.valueOf(result.getString("match")), result.getLong("head"), rows, appended);
+    }
+
+    private static List<Row> page(ResultSet result) throws SQLException {
+        List<Row> rows = new ArrayList<>();
+        ByteBuffer page = ByteBuffer.wrap(result.getBytes("page"));
+        while (page.hasRemaining()) {
+            rows.add(new Row(new Position(page.getLong(), field(page)), field(page)));
+        }
+        return rows;
+    }
+
+    /** Returns a copy, so that a stored value does not retain its page. */
+    private static Bytes field(ByteBuffer page) {
+        byte[] field = new byte[page.getInt()];
+        page.get(field);
+        return Bytes.wrap(field);
+    }
+
+    @Override
+    public void listen(LongConsumer receiver) {
+        Hints active = hints;
+        if (active != null) {
+            active.listen(receiver);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Catalog> catalog() {
+        return call(chores, "SELECT * FROM \"quorate\".catalog_v1(?)", PostgresLog::readCatalog, storeId);
+    }
+
+    private static Catalog readCatalog(ResultSet result) throws SQLException {
+        Server server = server(result);
+        boolean origin = result.getBoolean("origin");
+        List<StoredSnapshot> snapshots = new ArrayList<>();
+        for (boolean more = result.getBytes("link") != null; more; more = result.next()) {
+            Position position = new Position(result.getLong("n"), Bytes.wrap(result.getBytes("link")));
+            snapshots.add(new StoredSnapshot(
+                    result.getLong("id"), position, result.getInt("parts"), Bytes.wrap(result.getBytes("manifest"))));
+        }
+        return new Catalog(server, snapshots, origin);
+    }
+
+    @Override
+    public CompletableFuture<?> putPart(String identity, long snapshotId, int number, Bytes data) {
+        String sql = "CALL \"quorate\".put_part_v1(?, ?, ?, ?, ?)";
+        return call(chores, sql, result -> true, storeId, identity, snapshotId, number, data);
+    }
+
+    @Override
+    public CompletableFuture<Bytes> part(long snapshotId, int number) {
+        String sql = "SELECT \"quorate\".part_v1(?, ?, ?)";
+        return call(chores, sql, result -> Bytes.wrap(result.getBytes(1)), storeId, snapshotId, number);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> publish(String identity, StoredSnapshot snapshot) {
+        Position at = snapshot.position();
+        Object[] all = {storeId, identity, at.row(), at.link(), snapshot.id(), snapshot.parts(), snapshot.manifest()};
+        return call(chores, "CALL \"quorate\".publish_v1(?, ?, ?, ?, ?, ?, ?)", result -> result.getBoolean(1), all);
+    }
+
+    @Override
+    public CompletableFuture<Pruned> prune(String identity, long keptRow) {
+        String sql = "CALL \"quorate\".prune_v1(?, ?, ?)";
+        return call(chores, sql, result -> Pruned.valueOf(result.getString(1)), storeId, identity, keptRow);
+    }
+
+    @Override
+    public void reconnect() {
+        lanes().forEach(Lane::reconnect);
+        listener.abort(false);
+    }
+
+    @Override
+    public void close() {
+        lanes().forEach(lane -> lane.abort(true));
+        timer.shutdownNow();
+    }
+}

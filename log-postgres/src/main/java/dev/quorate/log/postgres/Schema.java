@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.log.postgres;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Objects;
+
+/** The schema of one store. In all SQL, {@code "quorate"} stands for its name. */
+final class Schema {
+    private static final int TABLES = 5;
+
+    /** Reads only the catalog, which needs no privilege. */
+    private static final String SURVEY = """
+            SELECT pg_is_in_recovery(), current_setting('transaction_read_only')::boolean, count(c.oid),
+              EXISTS (SELECT FROM pg_proc WHERE pronamespace = to_regnamespace('"quorate"') AND proname = 'admit_v1'),
+              string_agg(c.relname, ', ') FILTER (WHERE NOT (has_table_privilege(c.oid, 'SELECT')
+                AND (c.relname = 'store' OR has_table_privilege(c.oid, 'INSERT') AND has_table_privilege(c.oid, 'DELETE'))))
+            FROM pg_class c
+            WHERE c.relnamespace = to_regnamespace('"quorate"') AND c.relname IN ('store', 'log', 'durable', 'snapshot', 'part')""";
+
+    /** The backends that have held one of the store's locks for a while. Other roles hide their times. */
+    private static final String HOLDERS = """
+            SELECT string_agg(DISTINCT 'backend ' || pid || ' (' || concat_ws(', ', usename, nullif(application_name, '')) || ')', ', ')
+            FROM pg_locks l JOIN pg_stat_activity a USING (pid) JOIN pg_class c ON c.oid IN (l.relation, l.classid)
+            WHERE granted AND datname = current_database() AND c.relnamespace = to_regnamespace('"quorate"')
+              AND coalesce(xact_start < now() - interval '2 s', true) AND\s""";
+
+    private final String quoted;
+
+    Schema(String name) {
+        quoted = '"' + name + '"';
+    }
+
+    String qualify(String sql) {
+        return sql.replace("\"quorate\"", quoted);
+    }
+
+    static String script() {
+        try (InputStream in = Objects.requireNonNull(Schema.class.getResourceAsStream("schema.sql"), Failures.SCRIPT)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Creates the store if no part of it exists, and returns its ID. */
+    long open(Session session) throws SQLException {
+        if (!exists(session)) {
+            try {
+                session.execute(qualify(script()));
+            } catch (SQLException e) {
+                // Above READ COMMITTED, the script does not see a store that was created while it waited for its lock.
+                if (!String.valueOf(e.getSQLState()).matches("42P0[67]|23505") || !exists(session)) {
+                    throw e;
+                }
+            }
+        }
+        // Otherwise each restart of an instance would leave another waiting backend.
+        String waiting = session.query(qualify(HOLDERS + "wait_event = 'SyncRep'"), Schema::text);
+        if (!waiting.isEmpty()) {
+            throw new SQLException("commits wait for a synchronous standby: " + waiting, "QW001");
+        }
+        return session.query(qualify("SELECT id FROM \"quorate\".state_v1(0)"), row -> row.getLong(1));
+    }
+
+    private boolean exists(Session session) throws SQLException {
+        return session.query(qualify(SURVEY), row -> {
+            if (row.getBoolean(2)) {
+                throw new SQLException(
+                        row.getBoolean(1)
+                                ? "the database server is a standby"
+                                : "the database is read-only (default_transaction_read_only)",
+                        "25006");
+            }
+            int tables = row.getInt(3);
+            if (tables == 0 && !row.getBoolean(4)) { // pg_restore begins with the routines, in the order of their names
+                return false;
+            } else if (tables < TABLES) {
+                throw new SQLException(
+                        "the schema " + quoted + " holds no complete store: it has " + tables
+                                + " of the tables store, log, durable, snapshot and part",
+                        "QS001");
+            } else if (row.getString(5) != null) {
+                throw new SQLException(
+                        "permission denied for these tables in the schema " + quoted + ": " + row.getString(5),
+                        "42501");
+            }
+            return true;
+        });
+    }
+
+    /** Adds the holders of the lock to a lock timeout. */
+    SQLException explain(SQLException failure, Session session) throws SQLException {
+        if (!"55P03".equals(failure.getSQLState())) {
+            return failure;
+        }
+        String holders = session.query(
+                qualify(HOLDERS + "mode <> 'AccessShareLock' AND wait_event_type IS DISTINCT FROM 'Lock'"),
+                Schema::text);
+        return holders.isEmpty()
+                ? failure
+                : new SQLException("lock timeout: the store is locked by " + holders, "55P03");
+    }
+
+    private static String text(ResultSet row) throws SQLException {
+        return Objects.requireNonNullElse(row.getString(1), "");
+    }
+}

@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.log.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.raft.spi.LogDatabase;
+import java.util.List;
+import java.util.ServiceLoader;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.Driver;
+
+/** The settings that are checked without a database. */
+class PostgresUrlTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            postgres://app@db/shop                              | db:5432/shop       | user=app
+            "POSTGRESQL://app:a+b%40c@my_db:6543/shop?"          | my_db:6543/shop    | password=a+b@c
+            postgres://app:p@s/s#w:o?rd@db/shop                  | db:5432/shop       | password=p@s/s#w:o?rd
+            postgres://me@server:secret@db                      | db:5432/           | user=me@server
+            postgres://db:1/a%20b+c?user=me@server              | db:1/a+b%2Bc       | user=me@server
+            postgres://[::1]:1,b/shop?target_session_attrs=any  | [::1]:1,b:5432/shop | targetServerType=primary
+            postgres:///?host=::1,b&port=1,2&dbname=shop&user=a | [::1]:1,b:2/shop    | user=a
+            postgres://db/x?channel_binding=require&pgbouncer=1 | db:5432/x          | channelBinding=require
+            postgres://db/x?options=-c%20a=b&connect_timeout=5  | db:5432/x          | options=-c a=b
+            postgres://db/x?sslrootcert=system                  | db:5432/x          | sslmode=verify-full
+            postgres://db/x?sslmode=require&sslrootcert=/ca.pem | db:5432/x          | sslmode=verify-ca
+            jdbc:postgresql://db/shop?user=a&password=a+b%26    | db:5432/shop       | password=a b&
+            jdbc:postgresql://app:secret@db/shop?ssl            | db:5432/shop       | ssl=true
+            jdbc:postgresql:shop?cloudSqlInstance=a:b           | localhost:5432/shop | cloudSqlInstance=a:b
+            """)
+    void readsUrlsAsPeoplePasteThem(String text, String address, String property) {
+        PostgresUrl url = new PostgresUrl(" " + text + "\r\n");
+        assertThat(url.address()).isEqualTo("jdbc:postgresql://" + address);
+        assertThat(url.properties().entrySet()).map(Object::toString).contains(property);
+        assertThat(Driver.parseURL(url.address(), url.properties())).isNotNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            jdbc:mysql://app:hunter@db/x                      | only supported database
+            postgres:app:hunter@db/x                          | two slashes
+            postgres://app:hunter/x                           | invalid host or port
+            postgres://app:hunter@db:70000/x                  | invalid host or port
+            postgres://app:hunter%@db/x                       | %25
+            postgres://app:1?hunter=2@db/x                    | unsupported parameter:
+            postgres://db/x?password=a&hunter                 | unsupported parameter:
+            postgres://app:hunter@db/x?sslmod=require         | unsupported parameter, sslmod
+            postgres://app:hunter@db/x?sslmode=yes            | verify-full
+            postgres:///x?host=/run/postgresql                | Unix sockets
+            jdbc:postgresql://db/x;password=hunter            | separated by &
+            jdbc:postgresql://db/x?user=a?password=hunter     | separated by &
+            """)
+    void namesTheFaultWithoutThePassword(String url, String fault) {
+        assertThatThrownBy(() -> PostgresDatabase.of(url))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(fault)
+                .hasMessageNotContaining("hunter")
+                .hasNoCause();
+    }
+
+    @Test
+    void refusesTwoPasswordsAndUnsafeSchemas() {
+        LogDatabase.Provider provider =
+                ServiceLoader.load(LogDatabase.Provider.class).findFirst().orElseThrow();
+        String url = "postgres://app:hunter@db/x";
+        assertThat(provider.of(url, null, "a", true)).hasToString("jdbc:postgresql://db:5432/x (schema a)");
+        assertThatThrownBy(() -> provider.of(url, "file", "a", true)).hasMessageContaining("remove one");
+        for (String schema : List.of("", "a\"b", "a'b", "$$", "pg_temp", "a".repeat(64))) {
+            assertThatThrownBy(() -> provider.of(url, null, schema, true)).hasMessageContaining("1 to 63");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PostgreSQL 13.9 on x86_64, 13.9",
+        "CockroachDB CCL v24.1.0, CockroachDB",
+        "PostgreSQL 15.2-YB-2.25.0.0-b0, YugabyteDB"
+    })
+    void refusesOldAndForeignServersByName(String version, String name) {
+        assertThatThrownBy(() -> Session.checkVersion(version)).hasMessageContaining(name);
+    }
+}
