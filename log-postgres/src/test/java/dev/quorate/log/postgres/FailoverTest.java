@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.log.postgres;
+
+import static dev.quorate.log.postgres.Clients.DATA;
+import static dev.quorate.log.postgres.Clients.FIRST;
+import static dev.quorate.log.postgres.Clients.append;
+import static dev.quorate.log.postgres.Clients.head;
+import static dev.quorate.log.postgres.Clients.identity;
+import static dev.quorate.raft.spi.contract.SharedLogContract.assertAllCallsFail;
+import static dev.quorate.raft.spi.contract.SharedLogContract.await;
+import static dev.quorate.raft.spi.contract.SharedLogContract.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.log.postgres.TestPostgres.Database;
+import dev.quorate.raft.spi.SharedLog;
+import dev.quorate.raft.spi.SharedLog.Match;
+import dev.quorate.raft.spi.SharedLog.Pruned;
+import dev.quorate.raft.spi.SharedLog.Tail;
+import dev.quorate.raft.spi.SharedLogException.Kind;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** Crashes, standbys and promotions. */
+@Tag("slow")
+class FailoverTest {
+    private static final String WAITING = " FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND usename = user";
+
+    @AutoClose
+    private static TestPostgres server;
+
+    private final Database database = server.createDatabase();
+
+    @AutoClose
+    private final Clients clients = new Clients();
+
+    @BeforeAll
+    static void start() {
+        server = TestPostgres.newest(
+                "synchronous_commit = off", "wal_writer_delay = 10s", "client_min_messages = error");
+    }
+
+    @AfterEach
+    void releaseWaitingCommits() {
+        server.set("synchronous_standby_names", "");
+    }
+
+    /** The checkpointer activates this setting. */
+    private static void requireAnAbsentStandby() {
+        server.set("synchronous_standby_names", "absent");
+        server.admin().sql("CHECKPOINT");
+    }
+
+    @Test
+    void keepsAnAcknowledgedRowThroughACrashDespiteAsynchronousCommits() {
+        SharedLog log = clients.open(database);
+        String before = await(append(log)).server().identity();
+        server.crash();
+        failure(Kind.UNAVAILABLE, log.read(FIRST));
+        server.start();
+        Tail tail = await(log.read(FIRST));
+        assertThat(tail.head()).isEqualTo(1);
+        assertThat(tail.server().identity()).isNotEqualTo(before);
+    }
+
+    @Test
+    void failsAnAppendWhoseWaitForTheStandbyIsCancelled() {
+        SharedLog log = clients.open(database);
+        requireAnAbsentStandby();
+        CompletableFuture<Tail> waiting = append(log);
+        database.await("SELECT count(*) = 1" + WAITING);
+        assertThat(head(log)).isZero();
+        assertThat(await(log.read(FIRST)).match()).isEqualTo(Match.PRESENT);
+        database.sql("SELECT pg_cancel_backend(pid)" + WAITING);
+        assertThat(failure(Kind.UNAVAILABLE, waiting)).contains("canceling wait for synchronous replication");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leavesOneBackendAndNoVisibleRowWhileTheStandbyIsAway(boolean pooled) {
+        clients.open(database);
+        database.sql("ALTER ROLE CURRENT_USER SET statement_timeout = '2s'");
+        String url = (pooled ? server.pooled(database) : database).url();
+        SharedLog log = clients.open(PostgresDatabase.of(url).connect(3000));
+        requireAnAbsentStandby();
+        failure(Kind.UNAVAILABLE, append(log));
+        for (int i = 0; i < 5; i++) {
+            assertThat(failure(Kind.UNAVAILABLE, append(log))).contains("synchronous standby");
+        }
+        assertThat(failure(Kind.UNAVAILABLE, clients.of(url).open())).contains("synchronous standby");
+        await(log.putPart(identity(log), 1, 0, DATA));
+        assertThat(await(log.prune(identity(log), 0))).isEqualTo(Pruned.ALL);
+        assertThat(database.sql("SELECT count(*)" + WAITING)).isEqualTo("1");
+        assertThat(head(log)).isZero();
+
+        releaseWaitingCommits();
+        database.await("SELECT count(*) = 0 FROM pg_locks WHERE locktype = 'advisory'");
+        assertThat(await(append(log)).appended()).isEqualTo(2);
+    }
+
+    @Test
+    void rejectsAStandbyAndSeesTheLossAfterItsPromotion() {
+        PGSimpleDataSource source = new PGSimpleDataSource();
+        source.setUrl(database.jdbcUrl());
+        SharedLog log = clients.open(PostgresDatabase.of(source).connect());
+        try (TestPostgres standby = server.standby(true)) {
+            String before = await(append(log)).server().identity();
+            assertThat(failure(
+                            Kind.REJECTED,
+                            clients.of(database.at(standby.port()).url()).open()))
+                    .contains("standby", "primary");
+            await(clients.of(database.url().replace("@", "@127.0.0.1:" + standby.port() + ","))
+                    .open());
+            source.setUrl(database.at(standby.port()).jdbcUrl());
+            log.reconnect();
+            assertAllCallsFail(Kind.REJECTED, log, before);
+
+            standby.promote();
+            releaseWaitingCommits();
+            await(append(clients.open(database)));
+            assertThat(identity(log)).isNotEqualTo(before);
+            assertThat(await(log.read(FIRST)).match()).isEqualTo(Match.PRESENT);
+            assertThat(await(log.read(FIRST.next(DATA))).match()).isEqualTo(Match.LOST);
+        }
+    }
+}
