@@ -46,7 +46,7 @@ abstract class QuorateContract {
     }
 
     /** An embedded store cannot be opened twice. */
-    final QuorateBuilder another() {
+    QuorateBuilder another() {
         return url.startsWith("http") ? Quorate.builder(url) : Quorate.builder(root().services());
     }
 

@@ -96,9 +96,13 @@ abstract class ServicesContract {
         return 1;
     }
 
+    /** Waits until local reads see all writes, if {@link #services} goes to several members. */
+    void catchUp() {}
+
     @BeforeEach
     void useNewKeys() {
         tests++;
+        catchUp();
     }
 
     private Bytes key(String name) {
@@ -274,6 +278,7 @@ abstract class ServicesContract {
         long first = put("a", ONE);
         long second = put("a", TWO);
         get(kv().compact(new CompactionRequest(second, true)));
+        catchUp();
 
         refuses(kv().range(RangeRequest.builder(all()).revision(first).build()), EtcdError.COMPACTED);
         refuses(kv().compact(new CompactionRequest(second, false)), EtcdError.COMPACTED);
@@ -369,16 +374,24 @@ abstract class ServicesContract {
         assertThat(list.members())
                 .hasSize(memberCount())
                 .anyMatch(each -> each.id() == list.header().memberId());
+        refusesAdministration();
+    }
+
+    void refusesAdministration() {
+        Cluster cluster = services().cluster();
 
         refuses(cluster.memberUpdate(12345, List.of("http://127.0.0.1:1")), EtcdError.MEMBER_NOT_FOUND);
         refuses(cluster.memberPromote(12345), EtcdError.MEMBER_NOT_FOUND);
         refuses(cluster.memberAdd(List.of("no URL"), true), EtcdError.MEMBER_BAD_URLS);
+        assertThat(failureOf(services().maintenance().moveLeader(12345)).getMessage())
+                .isIn(EtcdError.BAD_LEADER_TRANSFEREE.text(), EtcdError.NOT_LEADER.text());
     }
 
     @Test
     void reportsStatusAndHashesThatSurviveDefragmentation() {
         Maintenance maintenance = services().maintenance();
         long revision = put("a", ONE);
+        catchUp();
         StatusResponse status = get(maintenance.status());
         assertThat(status.version()).startsWith("3.");
         assertThat(get(services().cluster().memberList(true)).members()).anyMatch(each -> each.id() == status.leader());
@@ -386,10 +399,9 @@ abstract class ServicesContract {
         int hash = get(maintenance.hashKv(revision)).hash();
         get(maintenance.defragment());
         put("a", TWO);
+        catchUp();
         assertThat(get(maintenance.hashKv(revision)).hash()).isEqualTo(hash);
         assertThat(get(maintenance.hashKv(revision + 1)).hash()).isNotEqualTo(hash);
-        assertThat(failureOf(maintenance.moveLeader(12345)).getMessage())
-                .isIn(EtcdError.BAD_LEADER_TRANSFEREE.text(), EtcdError.NOT_LEADER.text());
     }
 
     @Test
@@ -443,6 +455,7 @@ abstract class ServicesContract {
         Services app = as("app"); // its first call comes before authentication is enabled
         get(app.kv().put(PutRequest.of(key("other"), ONE)));
         get(auth.enable());
+        catchUp();
         Auth root = as("root").auth();
         try {
             assertThat(get(root.status()).enabled()).isTrue();
@@ -455,11 +468,14 @@ abstract class ServicesContract {
                 assertThat(Results.next(stream).cancelReason()).endsWith(EtcdError.PERMISSION_DENIED.text());
             }
             get(root.userChangePassword(AuthUserChangePasswordRequest.of("app", PASSWORD))); // ends its tokens
+            catchUp();
             assertThat(get(app.kv().range(RangeRequest.of(key("own")))).count()).isEqualTo(1);
             get(root.roleRevokePermission("app", permission.range()));
+            catchUp();
             refuses(app.kv().put(PutRequest.of(key("own"), TWO)), EtcdError.PERMISSION_DENIED);
         } finally {
             get(root.disable());
+            catchUp();
         }
         get(auth.userRevokeRole("app", "app"));
         get(auth.roleDelete("app"));
