@@ -64,24 +64,26 @@ class DifferentialIT {
     @ParameterizedTest
     @MethodSource("seeds")
     void givesSameResultsAsRealEtcd(long seed) throws IOException, InterruptedException {
-        compare(seed, "requests", StepGenerator::new, Extent.choose(2000, 5000), 33);
+        compare(seed, "", "requests", StepGenerator::new, Extent.choose(2000, 5000), 33);
     }
 
     /** Several users send requests, with and without permissions, while users, roles and permissions change. */
     @ParameterizedTest
     @MethodSource("seeds")
     void givesSameResultsAsRealEtcdWithAuthentication(long seed) throws IOException, InterruptedException {
-        compare(seed, "requests of users", AuthSteps::new, 1500, 75);
+        compare(seed, "", "requests of users", AuthSteps::new, 1500, 75);
     }
 
     /**
      * Compares the servers.
      *
+     * @param databaseUrl empty for servers with a Raft log
      * @param standardCount number of requests, unless set by {@code quorate.diff.count}
      * @param rejectedPercentMax share of requests that may be rejected
      */
-    private static void compare(
+    static void compare(
             long seed,
+            String databaseUrl,
             String kind,
             Function<GeneratorState, Supplier<Step>> steps,
             int standardCount,
@@ -93,13 +95,21 @@ class DifferentialIT {
                 System.getProperty("quorate.diff.storage", "rocksdb,h2,memory").split(","));
         Path work = workDir();
         try {
-            DifferentialRun.Result result = DifferentialRun.run(
-                    new DifferentialRun.Setting(etcd, TestPrograms.quorate(), storages, work, steps), seed, count);
+            DifferentialRun.Setting setting =
+                    new DifferentialRun.Setting(etcd, TestPrograms.quorate(), storages, databaseUrl, work, steps);
+            DifferentialRun.Result result = DifferentialRun.run(setting, seed, count);
             System.out.printf(
-                    "diff: seed %d, %d %s to etcd and to each of %s: %d differences, %d rejected, %.0f requests/s%n",
-                    seed, count, kind, storages, result.differences().size(), result.rejected(), result.perSecond());
+                    "diff: seed %d, %d %s to etcd and to %s of %s: %d differences, %d rejected, %.0f requests/s%n",
+                    seed,
+                    count,
+                    kind,
+                    setting.isShared() ? "one" : "each",
+                    storages,
+                    result.differences().size(),
+                    result.rejected(),
+                    result.perSecond());
             assertThat(result.differences())
-                    .as("dev/test/diff --storage %s --seed %d --count %d", String.join(",", storages), seed, count)
+                    .as("dev/test/diff %s --seed %d --count %d", setting.options(), seed, count)
                     .isEmpty();
             assertThat(result.rejected())
                     .as("number of rejected requests, which compare little")

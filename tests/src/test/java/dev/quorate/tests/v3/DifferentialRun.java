@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.v3;
 
+import dev.quorate.tests.harness.Instances;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** Runs the same steps against real etcd and Quorate servers and compares the results. */
 final class DifferentialRun {
@@ -21,12 +24,18 @@ final class DifferentialRun {
     /** etcd's default, which the status shows. That of the engine {@code memory} follows from the heap. */
     private static final String QUOTA = "--quota-backend-bytes=" + (2L << 30);
 
+    /** An instance refuses a quota that its memory cannot hold. */
+    private static final String SHARED_QUOTA = "--quota-backend-bytes=" + (256L << 20);
+
+    private static final Pattern MEMBERS = Pattern.compile("(?ms)^members \\{$.*^}$");
+
     /**
      * Programs and storage engines of a run.
      *
      * @param etcd the etcd program
      * @param quorate the Quorate program
      * @param storages storage engines; each gets its own server
+     * @param databaseUrl if not empty, the servers are instances of one store there, and each step goes to one of them
      * @param work folder for the data of the servers
      * @param steps creates the generator of steps
      */
@@ -34,8 +43,18 @@ final class DifferentialRun {
             Path etcd,
             Path quorate,
             List<String> storages,
+            String databaseUrl,
             Path work,
-            Function<GeneratorState, Supplier<Step>> steps) {}
+            Function<GeneratorState, Supplier<Step>> steps) {
+        boolean isShared() {
+            return !databaseUrl.isEmpty();
+        }
+
+        /** Returns the options of {@code dev/test/diff} for these servers. */
+        String options() {
+            return (isShared() ? "--postgres " : "") + "--storage " + String.join(",", storages);
+        }
+    }
 
     /**
      * Outcome of a run.
@@ -48,34 +67,64 @@ final class DifferentialRun {
 
     private final List<TestServer> servers = new ArrayList<>(); // the first server is the reference
     private final List<String> differences = new ArrayList<>();
+    private final Setting setting;
+    private final Random spread;
     private final long seed;
     private final Supplier<Step> script;
     private final GeneratorState state;
     private int rejected;
 
     private DifferentialRun(Setting setting, long seed) throws IOException, InterruptedException {
+        this.setting = setting;
         this.seed = seed;
+        spread = new Random(seed);
         try {
             servers.add(new TestServer(
                     "etcd",
                     setting.etcd(),
                     setting.work().resolve("etcd"),
-                    List.of("--unsafe-no-fsync", BCRYPT),
+                    List.of("--unsafe-no-fsync", BCRYPT, setting.isShared() ? SHARED_QUOTA : QUOTA),
                     false));
-            for (String storage : setting.storages()) {
-                servers.add(new TestServer(
-                        storage,
-                        setting.quorate(),
-                        setting.work().resolve(storage),
-                        List.of("--storage=" + storage, "--compaction-batch-limit=" + COMPACTION_ROWS, BCRYPT, QUOTA),
-                        !storage.equals("memory")));
+            if (setting.isShared()) {
+                servers.add(new TestServer("postgres", startInstances(setting)));
+            } else {
+                for (String storage : setting.storages()) {
+                    servers.add(new TestServer(
+                            storage,
+                            setting.quorate(),
+                            setting.work().resolve(storage),
+                            List.of(
+                                    "--storage=" + storage,
+                                    "--compaction-batch-limit=" + COMPACTION_ROWS,
+                                    BCRYPT,
+                                    QUOTA),
+                            !storage.equals("memory")));
+                }
             }
         } catch (IOException | InterruptedException e) {
             close();
             throw e;
         }
         state = new GeneratorState(seed, servers.get(0)::call);
+        state.clearsNoSpace = setting.isShared();
         script = setting.steps().apply(state);
+    }
+
+    /** Turns off what changes revisions by itself. Frequent snapshots make a restarted instance load one. */
+    private static Instances startInstances(Setting setting) throws IOException, InterruptedException {
+        return Instances.start(Instances.commands(setting.databaseUrl(), setting.work(), setting.storages()).stream()
+                .map(command -> command.flags(
+                                "--auto-compaction-retention=0",
+                                "--compaction-batch-limit=" + COMPACTION_ROWS,
+                                SHARED_QUOTA)
+                        .javaOptions(
+                                "-Xmx2g -Dquorate.database.first-raise=false -Dquorate.database.snapshot-bytes=16384"))
+                .toList());
+    }
+
+    /** Masks the member list of a shared store, which has several instances where etcd has one member. */
+    private String comparable(StepResult result) {
+        return setting.isShared() ? MEMBERS.matcher(result.text()).replaceAll("members") : result.text();
     }
 
     private void close() {
@@ -108,12 +157,13 @@ final class DifferentialRun {
         Step step = script.get();
         List<Supplier<StepResult>> pending = new ArrayList<>(servers.size());
         for (TestServer server : servers) {
+            server.turnTo(spread.nextInt());
             pending.add(step.action().apply(server));
         }
         StepResult expected = pending.get(0).get();
         for (int i = 1; i < servers.size(); i++) {
             StepResult actual = pending.get(i).get();
-            if (!actual.text().equals(expected.text())) {
+            if (!comparable(actual).equals(comparable(expected))) {
                 String storage = servers.get(i).name();
                 differences.add("""
                     step %d of seed %d: %s
@@ -123,7 +173,7 @@ final class DifferentialRun {
                     %s
                     %s:
                     %s
-                    repeat with: dev/test/diff --storage %s --seed %d --count %d\
+                    repeat with: dev/test/diff %s --seed %d --count %d\
                     """.formatted(
                                 number,
                                 seed,
@@ -132,7 +182,7 @@ final class DifferentialRun {
                                 expected.text(),
                                 storage,
                                 actual.text(),
-                                storage,
+                                setting.isShared() ? setting.options() : "--storage " + storage,
                                 seed,
                                 number + 1));
             }

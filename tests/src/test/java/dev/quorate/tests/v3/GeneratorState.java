@@ -41,6 +41,9 @@ final class GeneratorState {
      */
     long lostHashRevision;
 
+    /** Whether a server clears the alarm {@code NOSPACE} by itself, so that no step may raise it. */
+    boolean clearsNoSpace;
+
     /** The last revision that changed large values. */
     long largeRevision;
 

@@ -19,10 +19,12 @@ import java.util.List;
 final class MemberSteps {
     private final Dice dice;
     private final KvRequests kv;
+    private final GeneratorState state;
 
     MemberSteps(GeneratorState state, KvRequests kv) {
         this.dice = state.dice;
         this.kv = kv;
+        this.state = state;
     }
 
     List<Step> next() {
@@ -43,7 +45,7 @@ final class MemberSteps {
                                 .build()));
             case 12 -> dice.oneIn(4) ? List.of(defragment()) : List.of(alarms());
             case 13, 14, 15, 16 -> List.of(alarms());
-            default -> alarm(dice.oneIn(2) ? AlarmType.NOSPACE : AlarmType.CORRUPT);
+            default -> alarm(dice.oneIn(2) && !state.clearsNoSpace ? AlarmType.NOSPACE : AlarmType.CORRUPT);
         };
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.tests.v3;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import dev.quorate.tests.harness.Instances;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.wire.etcdserverpb.RangeRequest;
 import dev.quorate.wire.etcdserverpb.RangeResponse;
@@ -17,12 +18,9 @@ import java.util.TreeMap;
 /** One of the compared servers, with its open calls. */
 public final class TestServer implements AutoCloseable {
     private final String name;
-    private final Path program;
-    private final Path work;
-    private final List<String> flags;
-    private final boolean restarts;
-    private ServerProcess process;
-    private Connection connection;
+    private final Processes processes;
+    private List<Connection> connections;
+    private int current;
 
     /** Tokens by user. A token of an unknown user is invalid. */
     public final Map<String, String> tokens = new TreeMap<>();
@@ -42,13 +40,24 @@ public final class TestServer implements AutoCloseable {
      */
     public TestServer(String name, Path program, Path work, List<String> flags, boolean restarts)
             throws IOException, InterruptedException {
-        this.restarts = restarts;
+        this(name, new OneProcess(program, Files.createDirectories(work), flags, restarts));
+    }
+
+    /** Treats the instances of one store as one server, and closes them with it. */
+    TestServer(String name, Instances instances) {
+        this(name, new SharedStore(instances));
+    }
+
+    private TestServer(String name, Processes processes) {
         this.name = name;
-        this.program = program;
-        this.work = Files.createDirectories(work);
-        this.flags = flags;
-        this.process = ServerProcess.start(program, work, flags);
-        this.connection = new Connection(process.endpoint());
+        this.processes = processes;
+        connections = processes.endpoints().stream().map(Connection::new).toList();
+    }
+
+    /** Chooses the process for the next calls. All catch up first, because open streams stay where they are. */
+    void turnTo(int choice) {
+        processes.catchUp();
+        current = Math.floorMod(choice, connections.size());
     }
 
     String name() {
@@ -56,11 +65,11 @@ public final class TestServer implements AutoCloseable {
     }
 
     public Connection connection() {
-        return connection;
+        return connections.get(current);
     }
 
     StepResult call(Call call) {
-        return connection.call(call);
+        return connection().call(call);
     }
 
     /** Returns a call with the token of a user; without a token if the user is empty or has never logged in. */
@@ -79,9 +88,11 @@ public final class TestServer implements AutoCloseable {
         }
     }
 
-    /** Returns the id of the only member. */
+    /** Returns the id of the first member. */
     long memberId() {
-        Message status = call(Call.of(Call.STATUS, StatusRequest.getDefaultInstance()))
+        Message status = connections
+                .get(0)
+                .call(Call.of(Call.STATUS, StatusRequest.getDefaultInstance()))
                 .messages()
                 .get(0);
         Message header = (Message) status.getField(status.getDescriptorForType().findFieldByName("header"));
@@ -100,14 +111,13 @@ public final class TestServer implements AutoCloseable {
 
     /** Stops the server with SIGTERM and starts it on the same data, if it takes part in restarts. */
     void restart() {
-        if (!restarts) {
-            return;
-        }
         try {
-            connection.close();
-            process.close();
-            process = ServerProcess.start(program, work, flags);
-            connection = new Connection(process.endpoint());
+            if (processes.restarts()) {
+                connections.forEach(Connection::close);
+                processes.restart(current);
+                connections =
+                        processes.endpoints().stream().map(Connection::new).toList();
+            }
         } catch (IOException e) {
             throw new IllegalStateException(name + " does not restart", e);
         } catch (InterruptedException e) {
@@ -119,7 +129,81 @@ public final class TestServer implements AutoCloseable {
     @Override
     public void close() {
         cancelAll();
-        connection.close();
-        process.close();
+        connections.forEach(Connection::close);
+        processes.close();
+    }
+
+    private interface Processes {
+        List<String> endpoints();
+
+        default void catchUp() {}
+
+        default boolean restarts() {
+            return true;
+        }
+
+        void restart(int which) throws IOException, InterruptedException;
+
+        void close();
+    }
+
+    private static final class OneProcess implements Processes {
+        private final Path program;
+        private final Path work;
+        private final List<String> flags;
+        private final boolean restarts;
+        private ServerProcess process;
+
+        OneProcess(Path program, Path work, List<String> flags, boolean restarts)
+                throws IOException, InterruptedException {
+            this.program = program;
+            this.work = work;
+            this.flags = flags;
+            this.restarts = restarts;
+            process = ServerProcess.start(program, work, flags);
+        }
+
+        @Override
+        public List<String> endpoints() {
+            return List.of(process.endpoint());
+        }
+
+        @Override
+        public boolean restarts() {
+            return restarts;
+        }
+
+        @Override
+        public void restart(int which) throws IOException, InterruptedException {
+            process.close();
+            process = ServerProcess.start(program, work, flags);
+        }
+
+        @Override
+        public void close() {
+            process.close();
+        }
+    }
+
+    private record SharedStore(Instances instances) implements Processes {
+        @Override
+        public List<String> endpoints() {
+            return instances.endpoints();
+        }
+
+        @Override
+        public void catchUp() {
+            instances.catchUp();
+        }
+
+        @Override
+        public void restart(int which) throws IOException, InterruptedException {
+            instances.restart(which);
+        }
+
+        @Override
+        public void close() {
+            instances.close();
+        }
     }
 }
