@@ -45,6 +45,7 @@ final class SharedStartup implements LogStartup {
     private final StorageEngineProvider provider;
     private final InstanceDir folder;
     private volatile List<Problem> obstacles = List.of(); // until the log is open
+    private volatile boolean waited;
 
     SharedStartup(MemberConfig config, Adapters adapters, LogDatabase database) {
         this.config = config;
@@ -99,7 +100,11 @@ final class SharedStartup implements LogStartup {
             host.parts().own(feature::stop);
         }
         describeWait(host, consensus::problems);
-        consensus.start();
+        if (waited) {
+            consensus.startAfterOutage();
+        } else {
+            consensus.start();
+        }
         return new Instance(member, consensus);
     }
 
@@ -129,6 +134,7 @@ final class SharedStartup implements LogStartup {
                     return storeId;
                 } catch (ExecutionException e) {
                     obstacles = List.of(obstacleOf(e));
+                    waited = true;
                     host.threads().timer().execute(host.problems()::poll); // logs it even if the wait is short
                     TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
                 }

@@ -403,6 +403,9 @@ final class SharedEpisodes {
             any().kill();
             replenish();
             passUpTo(10);
+        } else if (world.dice(2) == 0) {
+            replaceAll();
+            world.pass(5 * SECOND);
         }
         database.heal();
         world.pass(23 * SECOND);

@@ -76,6 +76,7 @@ final class Participant implements SnapshotLoader.Host {
     private String confirmedIdentity = ""; // of the last server that has confirmed an append
     private boolean loading = true;
     private boolean serving; // it has joined since the last load
+    private boolean waited; // for the database, while it was not serving
     private boolean leaving;
     private long floor; // until a raise above this revision, the replica is suspended
     private @Nullable Problem loss;
@@ -130,6 +131,10 @@ final class Participant implements SnapshotLoader.Host {
         hintedRow = Math.max(hintedRow, row);
     }
 
+    void waited() {
+        waited = true;
+    }
+
     void leave() {
         leaving = true;
     }
@@ -149,6 +154,7 @@ final class Participant implements SnapshotLoader.Host {
                     || !presence.dueItems(currentNanos).isEmpty();
             appendDue |= leads() && replica.checkLeases();
         }
+        waited |= !serving && trouble() != null;
         problems = findProblems(now);
     }
 
@@ -179,6 +185,8 @@ final class Participant implements SnapshotLoader.Host {
             serving = true;
             floor = 0;
             presence.inherit(server.clockMicros(), loop.now());
+            outageDue |= waited && (leads() || presence.isLeaderSilent(loop.now()));
+            waited = false;
             replica.resume(fold.quota());
         }
         publishStatus();

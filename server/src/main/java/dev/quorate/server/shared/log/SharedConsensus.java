@@ -62,6 +62,12 @@ public final class SharedConsensus implements Consensus {
         participant = new Participant(self, ports, options, loop, outbox, reads);
     }
 
+    /** Starts after a wait for the database, in which the leases could not be renewed. */
+    public void startAfterOutage() {
+        participant.waited();
+        start();
+    }
+
     public void start() {
         ports.log().listen(row -> loop.submit(0, () -> participant.hinted(row)));
         loop.submit(0, this::tick);
