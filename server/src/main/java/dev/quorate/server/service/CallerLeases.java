@@ -14,6 +14,7 @@ import dev.quorate.auth.RequestRules;
 import dev.quorate.lease.Lessor;
 import dev.quorate.schema.Command;
 import dev.quorate.server.access.Access;
+import dev.quorate.server.service.lease.LeaseKeeping;
 import java.util.concurrent.CompletableFuture;
 
 /**

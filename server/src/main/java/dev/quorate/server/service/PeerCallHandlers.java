@@ -20,6 +20,9 @@ import dev.quorate.server.replication.ApplyCatchUp;
 import dev.quorate.server.replication.LinearizableReads;
 import dev.quorate.server.replication.PeerErrorMessages;
 import dev.quorate.server.replication.PeerReports;
+import dev.quorate.server.service.lease.LeaderLeases;
+import dev.quorate.server.service.lease.LeaseKeeping;
+import dev.quorate.server.service.lease.PeerMessages;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -72,7 +75,7 @@ public final class PeerCallHandlers {
         calls.handle(PeerCallNames.CHECK_PROMOTION, request -> serve(services -> checkPromotion(services, request)));
         calls.handle(PeerCallNames.KEEP_ALIVE, request -> serve(services -> keepAlive(services, request)));
         calls.handle(PeerCallNames.TIME_TO_LIVE, request -> serve(services -> timeToLive(services, request)));
-        calls.handle(LeaseCheckpoints.Peers.CALL, request -> completed(Bytes.EMPTY));
+        calls.handle(LeaderLeases.CHECKPOINTS_CALL, request -> completed(Bytes.EMPTY));
         calls.handle(PeerCallNames.HASH_KV, request -> serve(services -> hash(services, request)));
         calls.handle(PeerCallNames.DOWNGRADE_ENABLED, request -> serve(this::downgradeEnabled));
         calls.handle(

@@ -6,7 +6,7 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.lease.LeaseTime;
 import dev.quorate.lease.Lessor;
 import dev.quorate.server.replication.Replication;
-import dev.quorate.server.service.LeaseKeeping;
+import dev.quorate.server.service.lease.LeaseKeeping;
 import dev.quorate.server.shared.log.LogCommand;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

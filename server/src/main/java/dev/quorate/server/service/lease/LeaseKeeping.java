@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.service;
+package dev.quorate.server.service.lease;
 
 import dev.quorate.lease.LeaseTime;
 import dev.quorate.server.runtime.Schedule;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.service;
+package dev.quorate.server.service.lease;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
@@ -11,12 +11,14 @@ import dev.quorate.api.model.LeaseTimeToLiveRequest;
 import dev.quorate.api.model.LeaseTimeToLiveResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.lease.LeaseTime;
+import org.apiguardian.api.API;
 
 /**
  * Encodes and decodes the lease requests between members, in the format of {@code etcdserverpb} and {@code leasepb}.
  * Source: etcd v3.7.1, {@code server/lease/leasehttp/http.go}.
  */
-final class PeerMessages {
+@API(status = API.Status.INTERNAL)
+public final class PeerMessages {
     private static final ProtoShape INTERNAL = ProtoShape.ofBytes(1);
 
     private PeerMessages() {}
@@ -26,7 +28,7 @@ final class PeerMessages {
      *
      * @param keys whether to return the attached keys
      */
-    record TimeToLiveRequest(long id, boolean keys) {}
+    public record TimeToLiveRequest(long id, boolean keys) {}
 
     static Bytes encodeKeepAliveRequest(long id) {
         ProtoWriter writer = new ProtoWriter(16);
@@ -34,11 +36,11 @@ final class PeerMessages {
         return writer.toBytes();
     }
 
-    static long decodeKeepAliveRequest(Bytes request) {
+    public static long decodeKeepAliveRequest(Bytes request) {
         return LeaseMessages.keepAliveRequest(new ProtoReader(request)).id();
     }
 
-    static Bytes encodeKeepAliveResponse(long id, long ttlSeconds) {
+    public static Bytes encodeKeepAliveResponse(long id, long ttlSeconds) {
         // Not by LeaseMessages: etcd omits the header here.
         return new ProtoWriter(32).varint(2, id).varint(3, ttlSeconds).toBytes();
     }
@@ -54,12 +56,12 @@ final class PeerMessages {
         return writer.end(mark).toBytes();
     }
 
-    static TimeToLiveRequest decodeTimeToLiveRequest(Bytes request) {
+    public static TimeToLiveRequest decodeTimeToLiveRequest(Bytes request) {
         LeaseTimeToLiveRequest inner = LeaseMessages.timeToLiveRequest(nested(request));
         return new TimeToLiveRequest(inner.id(), inner.keys());
     }
 
-    static Bytes encodeTimeToLiveResponse(long id, LeaseTime time) {
+    public static Bytes encodeTimeToLiveResponse(long id, LeaseTime time) {
         ProtoWriter writer = new ProtoWriter(64);
         int mark = writer.begin(1);
         ResponseHeader empty = new ResponseHeader(0, 0, 0, 0); // as in etcd

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.service;
+package dev.quorate.server.service.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +11,7 @@ import dev.quorate.lease.LeaseSettings;
 import dev.quorate.lease.Lessor;
 import dev.quorate.lease.Renewal;
 import dev.quorate.schema.Command;
-import dev.quorate.server.service.LeaseCheckpoints.Clearing;
+import dev.quorate.server.service.lease.LeaseCheckpoints.Clearing;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.service;
+package dev.quorate.server.service.lease;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.platform.Clock;
@@ -24,6 +24,9 @@ import org.apiguardian.api.API;
 /** Keeps leases as etcd does: only the leader knows when they expire, so other members forward calls to it. */
 @API(status = API.Status.INTERNAL)
 public final class LeaderLeases implements LeaseKeeping {
+    /** The peer call by which a leader learns that a member clears checkpoints. */
+    public static final String CHECKPOINTS_CALL = LeaseCheckpoints.Peers.CALL;
+
     private final Lessor lessor;
     private final LeaderCalls leader;
     private final ApplyCatchUp catchUp;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.service;
+package dev.quorate.server.service.lease;
 
 import static dev.quorate.server.app.TestMember.get;
 import static dev.quorate.server.app.TestMember.voter;
@@ -20,6 +20,7 @@ import dev.quorate.server.runtime.CountedMetrics;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Pools;
 import dev.quorate.server.runtime.SystemClock;
+import dev.quorate.server.service.ServiceSet;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.Objects;
