@@ -97,6 +97,7 @@
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
+    <checker-qual.version>3.55.1</checker-qual.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>3.25.9</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -411,6 +412,7 @@
               <ignoreUnusedRuntime>true</ignoreUnusedRuntime>
               <!-- Test dependencies of all modules. JUnit is declared by its aggregate artifact. -->
               <ignoredUnusedDeclaredDependencies>
+                <dependency>org.checkerframework:checker-qual</dependency>
                 <dependency>com.h2database:h2-mvstore</dependency>
                 <dependency>org.assertj:assertj-core</dependency>
                 <dependency>org.junit.jupiter:junit-jupiter</dependency>

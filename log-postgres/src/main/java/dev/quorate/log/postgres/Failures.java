@@ -86,7 +86,7 @@ final class Failures {
             }
             ServerErrorMessage server = cause instanceof PSQLException driver ? driver.getServerErrorMessage() : null;
             if (server != null) {
-                message = String.valueOf(server.getMessage()); // its details may quote a row
+                message = Objects.requireNonNullElse(server.getMessage(), state); // its details may quote a row
             }
             certificate |= cause instanceof GeneralSecurityException || cause instanceof FileNotFoundException;
         }
@@ -113,7 +113,7 @@ final class Failures {
         boolean padded = plain.kind() == Kind.REJECTED && !password.equals(password.strip());
         return new SharedLogException(
                 plain.kind(),
-                String.valueOf(plain.getMessage()).replaceAll("(?<!\\w)" + Pattern.quote(password) + "(?!\\w)", "***"),
+                FailureText.of(plain).replaceAll("(?<!\\w)" + Pattern.quote(password) + "(?!\\w)", "***"),
                 plain.remedy() + (padded ? ". The password begins or ends with white space" : ""));
     }
 

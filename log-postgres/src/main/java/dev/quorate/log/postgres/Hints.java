@@ -51,7 +51,7 @@ final class Hints {
 
     private void send() {
         long row = latest.get();
-        var unused = sender.submit(session -> session.query(NOTIFY, result -> true, channel, Long.toString(row)))
+        sender.submit(session -> session.query(NOTIFY, result -> true, channel, Long.toString(row)))
                 .whenComplete((sent, failure) -> after(failure == null ? PAUSE_MILLIS : RETRY_MILLIS, () -> {
                     if (failure != null || !latest.compareAndSet(row, 0)) {
                         send();
@@ -68,7 +68,7 @@ final class Hints {
     }
 
     private void receive() {
-        var unused = listener.submit(this::deliver)
+        listener.submit(this::deliver)
                 .whenComplete((pause, failure) -> after(failure == null ? pause : RETRY_MILLIS, this::receive));
     }
 
@@ -92,6 +92,6 @@ final class Hints {
     }
 
     private void after(int millis, Runnable task) {
-        var unused = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
+        timer.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 }

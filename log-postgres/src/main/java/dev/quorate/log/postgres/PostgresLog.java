@@ -41,7 +41,7 @@ final class PostgresLog implements SharedLog {
         chores = new Lane("chores", connector, timeoutMillis);
         listener = new Lane("listen", connector, timeoutMillis);
         int tick = timeoutMillis / Lane.TICKS_PER_TIMEOUT;
-        var unused = timer.scheduleWithFixedDelay(() -> lanes().forEach(Lane::tick), tick, tick, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(() -> lanes().forEach(Lane::tick), tick, tick, TimeUnit.MILLISECONDS);
     }
 
     private List<Lane> lanes() {

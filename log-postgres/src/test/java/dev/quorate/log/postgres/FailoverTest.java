@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +36,7 @@ class FailoverTest {
     @AutoClose
     private static TestPostgres server;
 
-    private final Database database = server.createDatabase();
+    private Database database;
 
     @AutoClose
     private final Clients clients = new Clients();
@@ -44,6 +45,11 @@ class FailoverTest {
     static void start() {
         server = TestPostgres.newest(
                 "synchronous_commit = off", "wal_writer_delay = 10s", "client_min_messages = error");
+    }
+
+    @BeforeEach
+    void createDatabase() {
+        database = server.createDatabase();
     }
 
     @AfterEach

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class FreezingProxy implements AutoCloseable {
     private static final int SYNC_BYTES = 5;
 
-    private final ServerSocket listener = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"));
+    private final ServerSocket listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final AtomicBoolean freezes = new AtomicBoolean();
 
