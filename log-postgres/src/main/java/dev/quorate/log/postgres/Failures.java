@@ -18,7 +18,7 @@ import org.postgresql.util.ServerErrorMessage;
 final class Failures {
     static final String SCRIPT = "dev/quorate/log/postgres/schema.sql";
     static final String RESTORE =
-            "if a restore is running, wait for its end. Otherwise restore the whole schema from a backup, or choose an unused schema for a new store";
+            "if a restore is running, wait for its end. Otherwise keep running instances up, save their data with \"quoratectl snapshot save\", and restore the whole schema from a backup. For a new store, choose an unused schema";
     static final String STANDBY = "check the database's synchronous standby and its disk";
     static final String PRIMARY = "let the URL lead to the writable primary, or list all servers in it";
     static final String REACH = "check that the database is running, and that its host and port are reachable";

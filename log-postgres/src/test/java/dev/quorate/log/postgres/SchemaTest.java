@@ -127,7 +127,8 @@ class SchemaTest {
         await(append(log));
         await(append(log));
         database.sql("DELETE FROM quorate.log WHERE n = 1");
-        failure(Kind.UNUSABLE, log.read(Position.ORIGIN));
+        assertThat(failure(Kind.UNUSABLE, log.read(Position.ORIGIN)))
+                .containsSubsequence("snapshot save", "from a backup");
         failure(Kind.UNUSABLE, append(log));
         assertThat(database.sql("SELECT max(n) FROM quorate.log")).isEqualTo("2");
     }
