@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.platform.Clock;
@@ -24,10 +26,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 
 /** Runs the contract of {@link Consensus} on {@link SharedConsensus}. */
 final class SharedConsensusTest extends ConsensusContract implements Clock {
@@ -91,6 +95,26 @@ final class SharedConsensusTest extends ConsensusContract implements Clock {
     @Override
     protected boolean changesMembership() {
         return false;
+    }
+
+    @Test
+    void replacesADeletedSnapshotOfAnIdleStore() {
+        Entry ballast = new Entry(1, 1, EntryType.NORMAL, Bytes.wrap(new byte[Long.BYTES]));
+        // After a large snapshot, the heartbeats alone make no other one due.
+        instances.forEach(instance -> instance.commands.addAll(Collections.nCopies(2000, ballast)));
+        idle(30);
+        FakeDatabase.Tables tables = database.tables();
+        assertThat(tables.parts).isNotEmpty();
+        tables.parts.clear();
+        idle(80);
+        assertThat(tables.snapshots.values()).isNotEmpty().allMatch(tables::isComplete);
+    }
+
+    private void idle(int seconds) {
+        long end = nanos + TimeUnit.SECONDS.toNanos(seconds);
+        while (nanos < end) {
+            step();
+        }
     }
 
     /** Its state is the list of the contract's commands, which are shorter than those of the log itself. */

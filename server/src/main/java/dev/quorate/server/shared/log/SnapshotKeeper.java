@@ -21,6 +21,7 @@ import org.slf4j.Logger;
 final class SnapshotKeeper {
     private static final Logger LOG = Logs.of(SnapshotKeeper.class);
     private static final long INTERVAL_NANOS = 5 * Loop.SECOND;
+    private static final long CHECK_NANOS = 60 * Loop.SECOND;
     private static final int KEPT = 2;
 
     private enum Phase {
@@ -41,6 +42,7 @@ final class SnapshotKeeper {
     private long newestRow;
     private long olderRow;
     private long prunedRow;
+    private long prunedNanos;
     private long dueBytes;
     private long dueNanos;
     private int owed; // snapshots that are due regardless of the log's growth
@@ -106,7 +108,7 @@ final class SnapshotKeeper {
             }
             switch (phase) {
                 case SURVEY -> lane.await(log.catalog(), this::surveyed);
-                case PRUNE -> prune(identity);
+                case PRUNE -> prune(identity, now);
                 case WRITE -> write(identity);
                 case VERIFY -> verify(identity);
                 case WAIT -> {}
@@ -134,7 +136,8 @@ final class SnapshotKeeper {
         return row;
     }
 
-    private void prune(String identity) {
+    private void prune(String identity, long now) {
+        prunedNanos = now;
         prunedRow = keptRow();
         lane.await(log.prune(identity, prunedRow), result -> {
             if (result == Pruned.UNSAFE) {
@@ -157,8 +160,8 @@ final class SnapshotKeeper {
             verified = position;
             phase = Phase.WRITE;
             dueNanos = now + INTERVAL_NANOS;
-        } else if (keptRow() > prunedRow) {
-            phase = Phase.PRUNE;
+        } else if (keptRow() > prunedRow || now - prunedNanos >= CHECK_NANOS) {
+            phase = Phase.PRUNE; // it also finds snapshots that someone has deleted
         }
     }
 
