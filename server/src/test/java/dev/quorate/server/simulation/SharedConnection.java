@@ -258,6 +258,7 @@ final class SharedConnection implements SharedLog {
 
     @Override
     public CompletableFuture<?> putPart(String identity, long snapshotId, int number, Bytes data) {
+        database.partStatements++;
         boolean corrupt = number == 0 && world.dice(200) < database.faultsPerMille;
         return change(server -> {
             boolean stored = server.putPart(identity, snapshotId, number, corrupt ? Bytes.utf8("noise") : data);
@@ -270,6 +271,7 @@ final class SharedConnection implements SharedLog {
 
     @Override
     public CompletableFuture<Bytes> part(long snapshotId, int number) {
+        database.partStatements++;
         return call(Lane.CHORES, server -> server.part(snapshotId, number));
     }
 

@@ -33,6 +33,7 @@ final class SharedDatabase {
     int losses;
 
     long statements;
+    long partStatements;
 
     private final SharedSimulation world;
 

@@ -214,10 +214,11 @@ final class SharedEpisodes {
         for (SharedInstance instance : world.instances) {
             world.get(put(instance));
         }
-        long statements = database.statements;
+        // Those writes may make a snapshot due, whose parts are tiny here.
+        long statements = database.statements - database.partStatements;
         world.pass(2 * SECOND);
         world.require(
-                database.statements - statements <= 30L * world.instances.size(),
+                database.statements - database.partStatements - statements <= 30L * world.instances.size(),
                 "an idle instance sends few statements");
         for (int round = 0; !world.clients.watchersReach(any()); round++) {
             world.require(round < 100, "each watcher gets the current keys");
