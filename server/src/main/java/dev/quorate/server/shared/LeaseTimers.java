@@ -22,7 +22,7 @@ import org.slf4j.Logger;
  */
 final class LeaseTimers {
     private static final Logger LOG = Logs.of(LeaseTimers.class);
-    private static final long ELAPSE_MILLIS = 5000;
+    private static final long ELAPSE_MILLIS = 1000;
     private static final int EXPIRIES_MAX = 500;
     private static final int KEYS_MAX = 2000;
 
