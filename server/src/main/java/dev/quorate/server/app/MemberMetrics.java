@@ -85,14 +85,17 @@ final class MemberMetrics {
                 ? "save a snapshot, compact and defragment"
                 : "keep the data directory, replace the member";
         boolean endsByItself = alarm.alarm() == AlarmType.NOSPACE
-                && settings.config().cluster().autopilot().enabled();
+                && (settings.sharedLog()
+                        || settings.config().cluster().autopilot().enabled());
         LOG.atWarn()
                 .addKeyValue("alarm", alarm.alarm())
                 .addKeyValue("from", Long.toHexString(alarm.memberId()))
                 .addKeyValue(
                         "remedy",
                         endsByItself
-                                ? "save a snapshot and delete keys, unless the autopilot frees enough"
+                                ? "save a snapshot and delete keys, unless "
+                                        + (settings.sharedLog() ? "the automatic compaction" : "the autopilot")
+                                        + " frees enough"
                                 : remedy + ", then disarm the alarm")
                 .log("alarm raised");
     }
