@@ -74,6 +74,7 @@ class TextSettingsTest {
         for (Setting setting : declared(base).all()) {
             String name = setting.name();
             if (setting.effect() != Setting.Effect.SERVED
+                    || name.startsWith("database-") // MemberConfig has no component for these
                     || List.of("feature-gates", "v2-deprecation").contains(name)) {
                 continue;
             }
