@@ -6,6 +6,7 @@ import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.LogDatabase;
 import dev.quorate.raft.spi.SharedLog;
@@ -28,6 +29,7 @@ import dev.quorate.server.startup.StartupHost;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -136,7 +138,9 @@ final class SharedStartup implements LogStartup {
                     obstacles = List.of(obstacleOf(e));
                     waited = true;
                     host.threads().timer().execute(host.problems()::poll); // logs it even if the wait is short
-                    TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+                    CountDownLatch due = new CountDownLatch(1);
+                    var unused = host.threads().timer().schedule(due::countDown, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                    due.await();
                 }
             }
         } catch (InterruptedException e) {
@@ -156,8 +160,7 @@ final class SharedStartup implements LogStartup {
                 throw new BootException(
                         "cannot use the database " + database + ": " + failure.getMessage() + "; " + failure.remedy());
         };
-        return code.of(String.valueOf(failure.getMessage()))
-                .withRemedy(failure.remedy() + ". The startup waits for the database");
+        return code.of(FailureText.of(failure)).withRemedy(failure.remedy() + ". The startup waits for the database");
     }
 
     private static void leave(SharedConsensus log, StartupHost host) throws InterruptedException {

@@ -15,6 +15,7 @@ import dev.quorate.api.security.PasswordHasher;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.storage.memory.MapStorageEngine;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.Consensus.DropReason;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.schema.AuthCommand;
@@ -215,7 +216,7 @@ final class SharedInstance {
 
     private void failed(Throwable cause) {
         if (smallHeap && !published) {
-            refusal = String.valueOf(cause.getMessage());
+            refusal = FailureText.of(cause);
             kill();
         } else {
             throw world.violated("no instance fails", this, cause, List.of(cause.getStackTrace()));

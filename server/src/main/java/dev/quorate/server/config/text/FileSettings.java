@@ -74,9 +74,8 @@ public final class FileSettings {
                     + ": add org.snakeyaml:snakeyaml-engine (" + e.getMessage() + " is missing)");
         } catch (RuntimeException e) {
             // The parser indents its excerpts of the file, which may begin within a password.
-            String cause = text.contains(DatabaseFlags.URL)
-                    ? String.valueOf(e.getMessage()).replaceAll(":?\\R {4}.*", "")
-                    : e.getMessage();
+            String cause =
+                    text.contains(DatabaseFlags.URL) ? FailureText.of(e).replaceAll(":?\\R {4}.*", "") : e.getMessage();
             throw new InvalidSettingException("error converting YAML to JSON: " + file + ": " + cause
                     + (text.contains("\u00a0") ? "; replace the no-break spaces by spaces" : ""));
         }
