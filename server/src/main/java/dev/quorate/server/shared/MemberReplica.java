@@ -71,6 +71,9 @@ final class MemberReplica implements Replica {
         setQuota(quotaBytes);
         long before = revision();
         parts.applier().apply(entries);
+        if (entries.stream().mapToLong(entry -> entry.data().length()).sum() > quotaBytes / 64) {
+            state.quota().discardSample(); // one from the middle of a batch lacks the rows of that batch
+        }
         if (state.store().compactRevision() > before + 1) {
             parts.watches().restored(); // a raise has no event by which the watches would notice it
         }
