@@ -22,6 +22,7 @@ type checker struct {
 	path     string
 	records  []*record
 	log      map[int64]*record // the first delivery of each revision
+	losses   []loss
 	violated map[string]bool
 }
 
@@ -36,6 +37,7 @@ func check(path string) bool {
 			c.violate("each kind of call succeeds", "no %s has succeeded", kind)
 		}
 	}
+	c.findLosses()
 	c.registers()
 	c.watches()
 	c.writes()
@@ -72,7 +74,8 @@ func (c *checker) succeeded(kinds ...string) (found []*record) {
 }
 
 // watches checks that each watch delivers each revision once, in order, and as the other watches do.
-// All writes are under the watched prefix, so each revision has an event.
+// All writes are under the watched prefix, so each revision has an event. A raise skips revisions, and must show as a compaction.
+// So a watch that has delivered a lost write cannot continue unless it has told its client to list the keys again.
 func (c *checker) watches() {
 	const rule = "watches miss and repeat nothing"
 	for _, r := range c.succeeded("read of compacted") {
@@ -107,7 +110,8 @@ func (c *checker) writes() {
 			acknowledged[r.Revision] = r
 		}
 	}
-	for revision, r := range c.log {
+	for _, revision := range slices.Sorted(maps.Keys(c.log)) {
+		r := c.log[revision]
 		for _, event := range r.Events {
 			_, value, isPut := strings.Cut(event, "=")
 			isUnique := strings.Contains(value, "#") // no balance, and no holder of a lock
@@ -115,7 +119,7 @@ func (c *checker) writes() {
 				c.violate("each change has a call", "%v", r)
 			}
 			if isUnique {
-				if stored[event] != 0 {
+				if stored[event] != 0 && !c.mayBeLostBefore(stored[event], r.End) {
 					c.violate("no write is applied twice", "%s has the revisions %d and %d", event, stored[event], revision)
 				}
 				stored[event] = revision
@@ -124,6 +128,9 @@ func (c *checker) writes() {
 	}
 	for _, r := range c.records {
 		revision := stored[r.Key+"="+r.Value]
+		if revision != r.Revision && c.mayBeLostBefore(revision, r.End) {
+			revision = 0
+		}
 		if r.hasWritten() && revision != r.Revision && (revision != 0 || c.log[r.Revision] != nil) {
 			c.violate("no acknowledged write is lost", "%v, but that revision is %v", r, c.log[r.Revision])
 		} else if !r.hasWritten() && r.Outcome != unknown && revision != 0 {
@@ -150,6 +157,9 @@ func (c *checker) leases() {
 	for r := range maps.Values(c.log) {
 		for _, key := range r.Events {
 			promise := promises[key]
+			if promise != nil && c.mayBeLostBefore(r.Revision, promise.End) {
+				continue // the lease has come back
+			}
 			if promise != nil && r.End < promise.Start+promise.Number*int64(time.Second) && (revoked[key] == 0 || r.End < revoked[key]) {
 				c.violate("no lease expires early", "%v, but %v", promise, r)
 			}
@@ -165,7 +175,7 @@ func (c *checker) order() {
 	writes := c.succeeded("fenced")
 	slices.SortFunc(writes, func(a, b *record) int { return cmp.Compare(a.Revision, b.Revision) })
 	for i := 1; i < len(writes); i++ {
-		if writes[i].Number <= writes[i-1].Number {
+		if writes[i].Number <= writes[i-1].Number && !c.mayBeLostBefore(writes[i-1].Revision, writes[i].End) {
 			c.violate("tokens rise", "%v follows %v", writes[i], writes[i-1])
 		}
 	}

@@ -36,7 +36,7 @@ type worker struct {
 	watched int64 // the last revision that the watch has delivered
 }
 
-func runClients(path string, seed uint64, password, authority, identity string, endpoints []string) {
+func runClients(path string, seed uint64, pace int, password, authority, identity string, endpoints []string) {
 	config := clientv3.Config{Logger: zap.NewNop(), DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: timeout}
 	if password != "" {
 		config.Username, config.Password = "app", password
@@ -66,14 +66,14 @@ func runClients(path string, seed uint64, password, authority, identity string, 
 		})
 	}
 	for _, endpoint := range endpoints { // these clients stay with a member that is cut off
-		start(connect(endpoint), "register", 50*len(endpoints), (*worker).register)
+		start(connect(endpoint), "register", 50*pace*len(endpoints), (*worker).register)
 	}
 	for range 2 {
 		client := connect(endpoints...)
 		start(client, "watch", 500, (*worker).watch)
-		start(client, "bank", 800, (*worker).bank)
-		start(client, "lease", 1000, (*worker).lease)
-		start(client, "lock", 1500, (*worker).lock)
+		start(client, "bank", 800*pace, (*worker).bank)
+		start(client, "lease", 1000*pace, (*worker).lease)
+		start(client, "lock", 1500*pace, (*worker).lock)
 		start(client, "bulk", 1500, (*worker).bulk)
 	}
 	must(io.Copy(io.Discard, os.Stdin))

@@ -2,10 +2,10 @@
 
 // Command soak has the Go clients of dev/test/soak, and the checker of the history that all clients write.
 //
-//	soak clients HISTORY SEED PASSWORD CA IDENTITY ENDPOINT...     runs until its standard input ends
-//	soak check HISTORY                                             exits with 1 if a rule is violated
+//	soak clients HISTORY SEED PACE PASSWORD CA IDENTITY ENDPOINT...     runs until its standard input ends
+//	soak check HISTORY                                                  exits with 1 if a rule is violated
 //
-// PASSWORD is empty without authentication, and the files CA and IDENTITY are empty without TLS.
+// PACE multiplies the pauses. PASSWORD is empty without authentication, and the files CA and IDENTITY are empty without TLS.
 package main
 
 import (
@@ -49,9 +49,9 @@ type record struct {
 
 func main() {
 	switch arguments := os.Args[1:]; {
-	case len(arguments) > 6 && arguments[0] == "clients":
+	case len(arguments) > 7 && arguments[0] == "clients":
 		seed := must(strconv.ParseUint(arguments[2], 10, 64))
-		runClients(arguments[1], seed, arguments[3], arguments[4], arguments[5], arguments[6:])
+		runClients(arguments[1], seed, must(strconv.Atoi(arguments[3])), arguments[4], arguments[5], arguments[6], arguments[7:])
 	case len(arguments) == 2 && arguments[0] == "check":
 		if !check(arguments[1]) {
 			os.Exit(1)

@@ -16,16 +16,33 @@ import (
 // checkerLimit is the time that Porcupine gets for one register.
 const checkerLimit = time.Minute
 
+// content is the state of a register. A loss is two steps: one saves the value, and the rollback returns to it.
+type content struct {
+	value, saved string
+	doomed       bool // between these steps
+}
+
+// lostCopy is the kind of a write's optional second effect, which a rollback undoes.
+const lostCopy = "lost copy"
+
 var register = porcupine.Model{
-	Init: func() any { return "" },
+	Init: func() any { return content{} },
 	Step: func(state, input, _ any) (bool, any) {
-		switch r := input.(*record); {
-		case r.Kind == "put":
-			return true, r.Value
+		old, r := state.(content), input.(*record)
+		written := content{r.Value, old.saved, old.doomed}
+		switch {
+		case r.Kind == "loss":
+			return true, content{old.value, old.value, true}
+		case r.Kind == "rollback":
+			return old.doomed, content{value: old.saved}
+		case r.Kind == lostCopy && !old.doomed:
+			return true, old
+		case r.Kind == "put" || r.Kind == lostCopy:
+			return true, written
 		case r.Kind == "swap" && (r.Outcome == unknown || r.Seen == r.Expected):
-			return state == r.Expected, r.Value
+			return old.value == r.Expected, written
 		default:
-			return state == r.Seen, state
+			return old.value == r.Seen, old
 		}
 	},
 	DescribeOperation: func(input, _ any) string {
@@ -53,6 +70,11 @@ func (c *checker) registers() {
 			clients[r.Client] = len(clients)
 		}
 		call := porcupine.Operation{ClientId: clients[r.Client], Input: r, Call: r.Start, Return: r.End}
+		if r.Value != "" && seen[r.Value] && c.mayRepeat(r) {
+			lost := call
+			lost.Input, lost.Return = &record{Kind: lostCopy, Value: r.Value}, math.MaxInt64
+			histories[r.Key] = append(histories[r.Key], lost)
+		}
 		if r.Outcome == unknown && r.Value != "" && seen[r.Value] {
 			call.Return = math.MaxInt64
 		} else if r.Outcome != ok {
@@ -60,7 +82,11 @@ func (c *checker) registers() {
 		}
 		histories[r.Key] = append(histories[r.Key], call)
 	}
+	steps := c.succeeded("loss", "rollback")
 	for _, key := range slices.Sorted(maps.Keys(histories)) {
+		for _, r := range steps {
+			histories[key] = append(histories[key], porcupine.Operation{ClientId: len(clients), Input: r, Call: r.Start, Return: r.End})
+		}
 		switch result, details := porcupine.CheckOperationsVerbose(register, histories[key], checkerLimit); result {
 		case porcupine.Unknown:
 			c.violate(rule, "Porcupine has timed out on %s", key)

@@ -12,6 +12,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +29,7 @@ public final class TestPostgres implements AutoCloseable {
     /** The password of each role. */
     public static final String PASSWORD = "s3cret-of-the-test";
 
+    private static final String FOLDER_PREFIX = "quorate-postgres";
     private static final boolean ROOT = "root".equals(System.getProperty("user.name"));
     private static final AtomicInteger NAMES = new AtomicInteger();
     private static final String CLEANUP = """
@@ -107,7 +109,7 @@ public final class TestPostgres implements AutoCloseable {
     private TestPostgres(Path programs) {
         this.programs = programs;
         try {
-            folder = Files.createTempDirectory("quorate-postgres");
+            folder = Files.createTempDirectory(FOLDER_PREFIX);
             if (ROOT) {
                 Files.setOwner(
                         folder,
@@ -203,6 +205,25 @@ public final class TestPostgres implements AutoCloseable {
     /** Ends the server at once, so that it loses the WAL in its buffers. */
     public void crash() {
         run("pg_ctl", "stop", "--mode=immediate");
+    }
+
+    /** Freezes all processes of the server for a time. They continue even if this JVM ends meanwhile. */
+    public void pause(Duration time) throws IOException {
+        String postmaster =
+                Files.readAllLines(folder.resolve("data/postmaster.pid")).get(0);
+        StringBuilder all = new StringBuilder(postmaster);
+        ProcessHandle.of(Long.parseLong(postmaster))
+                .orElseThrow()
+                .children()
+                .forEach(child -> all.append(' ').append(child.pid()));
+        String script =
+                "trap '' HUP INT TERM; kill -STOP $1; sleep $2; kill -CONT $1; true"; // a backend may have ended
+        run("/bin/sh", "-c", script, folder.toString(), all.toString(), String.valueOf(time.toMillis() / 1000.0));
+    }
+
+    /** Returns whether a process looks after a server, which would outlive this JVM if that process were killed. */
+    public static boolean owns(ProcessHandle process) {
+        return process.info().commandLine().orElse("").contains(FOLDER_PREFIX);
     }
 
     /** Starts a standby, and waits until it streams. The caller closes it. */

@@ -78,8 +78,13 @@ public final class Relay implements AutoCloseable {
         silenced = which;
     }
 
+    /** Discards the data of all connections, also of later ones, but leaves them open. */
+    public void silenceAll() {
+        silence(link -> true);
+    }
+
     /** Forwards all connections again. The silenced ones have lost data, and are closed. */
-    synchronized void heal() {
+    public synchronized void heal() {
         cut(silenced);
         cut = link -> false;
         silenced = link -> false;

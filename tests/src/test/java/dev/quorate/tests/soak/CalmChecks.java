@@ -40,7 +40,16 @@ final class CalmChecks {
             Cluster.retry("the restore of revision " + revision, () -> restore(bucket, revision), String::isEmpty);
             requireReportedGaps(bucket);
         }
-        Cluster.retry("a diagnosis that the faults explain", this::unexplainedProblems, List::isEmpty);
+        if (!cluster.scenario.postgres) {
+            Cluster.retry("a diagnosis that the faults explain", this::unexplainedProblems, List::isEmpty);
+        } else { // the raises may have overtaken all compactions of the storm
+            double from = history.seconds();
+            Cluster.retry(
+                    "a compaction",
+                    () -> cluster.etcdctl(cluster.voters, "compact " + cluster.revision(cluster.voters)),
+                    done -> done.exitCode() == 0);
+            history.mark(Operator.COMPACTION, from);
+        }
     }
 
     /** Hashes are comparable only if they have the same revisions. */

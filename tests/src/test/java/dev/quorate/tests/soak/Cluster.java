@@ -51,6 +51,7 @@ final class Cluster implements AutoCloseable {
     private final TestAuthority authority;
     private int issues;
     private @Nullable Bucket bucket;
+    private @Nullable Databases databases;
 
     Cluster(Scenario scenario, Path work) throws IOException, InterruptedException {
         this.scenario = scenario;
@@ -61,7 +62,7 @@ final class Cluster implements AutoCloseable {
             default -> CURRENT;
         };
         authority = TestAuthority.create(work, "soak");
-        network = new NamespaceNetwork(scenario.members + 2);
+        network = scenario.postgres ? Network.loopback() : new NamespaceNetwork(scenario.members + 2);
         for (int i = 0; i < scenario.members; i++) {
             voters.add(new Instance(this, i, i == 0 ? CURRENT : former));
         }
@@ -76,12 +77,16 @@ final class Cluster implements AutoCloseable {
             bucket = new Bucket(network, scenario.members + 1, work.resolve("bucket"));
             environment.putAll(bucket.environment);
         }
-        for (Instance instance : instances()) {
+        if (scenario.postgres) {
+            databases = new Databases(scenario, work);
+        }
+        for (Instance instance : scenario.postgres ? List.<Instance>of() : instances()) {
             instance.membership = List.of("--initial-cluster=" + initialCluster(voters));
         }
         for (Instance voter : voters) {
             voter.start();
         }
+        databases().ifPresent(Databases::addStandby);
         for (Instance voter : voters) {
             voter.running().orElseThrow().awaitReady();
         }
@@ -108,6 +113,10 @@ final class Cluster implements AutoCloseable {
 
     Optional<Bucket> bucket() {
         return Optional.ofNullable(bucket);
+    }
+
+    Optional<Databases> databases() {
+        return Optional.ofNullable(databases);
     }
 
     Path logs() {
@@ -144,18 +153,26 @@ final class Cluster implements AutoCloseable {
 
     /** Returns the flags of a member. Intervals and limits are small, so that rare events are frequent. */
     List<String> flags(Instance member) {
-        List<String> flags = new ArrayList<>(List.of(
-                "--snapshot-count=300",
-                "--snapshot-catchup-entries=50",
-                "--max-wals=2",
-                "--compaction-batch-limit=50",
-                "--bcrypt-cost=4",
-                "--auth-token-ttl=20",
-                "--election-timeout=" + scenario.electionMillis,
-                "--heartbeat-interval=" + scenario.electionMillis / 10));
+        List<String> flags =
+                new ArrayList<>(List.of("--compaction-batch-limit=50", "--bcrypt-cost=4", "--auth-token-ttl=20"));
         if (scenario.autoCompaction) {
             flags.add("--auto-compaction-retention=20s");
         }
+        String storage = "--storage=" + scenario.engineOf(member.number);
+        if (databases != null) {
+            flags.add("--database-url=" + databases.url(member));
+            flags.addAll(List.of(storage, "--database-notify=" + scenario.notifies));
+            if (scenario.engine.equals("mixed")) { // the default of an instance with a disk does not fit a heap
+                flags.add("--quota-backend-bytes=" + (32 << 20));
+            }
+            return flags;
+        }
+        flags.addAll(List.of(
+                "--snapshot-count=300",
+                "--snapshot-catchup-entries=50",
+                "--max-wals=2",
+                "--election-timeout=" + scenario.electionMillis,
+                "--heartbeat-interval=" + scenario.electionMillis / 10));
         for (String side : scenario.mtls ? List.of("--", "--peer-") : List.<String>of()) {
             flags.add(side + "cert-file=" + identity(member.name));
             flags.add(side + "key-file=" + identity(member.name));
@@ -166,7 +183,7 @@ final class Cluster implements AutoCloseable {
             return flags;
         }
         boolean mixed = scenario.engine.equals("mixed");
-        flags.add("--storage=" + (mixed ? Scenario.ENGINES.get(member.number % 3) : scenario.engine));
+        flags.add(storage);
         flags.add("--peer-transport=" + scenario.transport);
         if (scenario.autopilot) {
             flags.addAll(List.of("--autopilot", "--autopilot-remove-after=15s"));
@@ -296,6 +313,7 @@ final class Cluster implements AutoCloseable {
     public void close() {
         instances().forEach(Instance::close);
         bucket().ifPresent(Bucket::close);
+        databases().ifPresent(Databases::close);
         network.close();
     }
 }

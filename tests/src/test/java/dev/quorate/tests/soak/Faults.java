@@ -4,6 +4,7 @@ package dev.quorate.tests.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.tests.client.Relay;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerProcess;
 import java.io.IOException;
@@ -53,6 +54,22 @@ record Faults(Cluster cluster, History history, SplittableRandom random) {
         }
     }
 
+    /** Cuts one instance or all of them off from the database, sometimes until the others have dropped it. */
+    void databasePartition() {
+        int kind = random.nextInt(10);
+        List<Instance> victims = kind < 2 ? cluster.voters : List.of(victim());
+        List<Relay> relays =
+                victims.stream().map(cluster.databases().orElseThrow()::relay).toList();
+        double from = begin("database partition: " + names(victims));
+        relays.forEach(Relay::silenceAll);
+        if (kind == 2 && !cluster.scenario.databaseFaults.equals("failovers")) {
+            Conditions.pause(Duration.ofSeconds(32));
+        }
+        hold(kind < 2 ? 4000 : 8000);
+        relays.forEach(Relay::heal);
+        end("database partition", from);
+    }
+
     /** Cuts one member or all members off from the bucket. Their requests either hang, or fail at once. */
     void bucketOutage() throws IOException, InterruptedException {
         int bucket = cluster.bucket().orElseThrow().number;
@@ -76,7 +93,7 @@ record Faults(Cluster cluster, History history, SplittableRandom random) {
 
     /** Pauses, kills or fills the disk of a member, or kills all members. */
     void strikeProcess() throws IOException, InterruptedException {
-        int kind = cluster.scenario.ageing ? 0 : random.nextInt(8);
+        int kind = cluster.scenario.ageing ? 0 : random.nextInt(cluster.scenario.postgres ? 4 : 8);
         Instance victim = victim();
         if (kind >= 6 && victim.program.equals(Cluster.CURRENT)) {
             fillDisk(victim);

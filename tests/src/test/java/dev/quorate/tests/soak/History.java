@@ -110,6 +110,14 @@ final class History implements AutoCloseable {
         add(line);
     }
 
+    /** Returns whether a call has overlapped a fault of some name. */
+    boolean overlaps(Line call, String name) {
+        return marks.stream()
+                .anyMatch(mark -> mark.name().equals(name)
+                        && mark.from() < (call.end - startNanos) / 1e9
+                        && (call.start - startNanos) / 1e9 < mark.to());
+    }
+
     List<Mark> marks() {
         return marks;
     }

@@ -84,10 +84,18 @@ final class Instance implements AutoCloseable {
         // If the whole heap is resident from the start, all other anonymous memory is native.
         String resident = cluster.scenario.ageing ? " -Xms" + heap + " -XX:+AlwaysPreTouch" : "";
         diskWasFull = diskIsFull;
-        process = ServerCommand.of(program, cluster.logs().resolve(name + "-" + ++starts))
-                .dataDir(data)
-                .member(name, peerUrl())
-                .clients(endpoint(), CLIENT_PORT)
+        ServerCommand command = ServerCommand.of(program, cluster.logs().resolve(name + "-" + ++starts))
+                .dataDir(data);
+        if (cluster.scenario.postgres) {
+            command.without("listen-peer-urls")
+                    .javaOptions("-XX:TieredStopAtLevel=1 -Dquorate.database.snapshot-bytes=262144");
+        } else {
+            command.member(name, peerUrl());
+        }
+        if (cluster.scenario.engineOf(number).equals("memory")) {
+            command.without("data-dir");
+        }
+        process = command.clients(endpoint(), CLIENT_PORT)
                 .flags("--listen-metrics-urls=" + metricsUrl())
                 .flags(membership)
                 .flags(cluster.flags(this))

@@ -13,6 +13,7 @@ import dev.quorate.QuorateException;
 import dev.quorate.Subscription;
 import dev.quorate.Txn;
 import dev.quorate.UnknownOutcomeException;
+import dev.quorate.View;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.tests.soak.History.Line;
@@ -20,7 +21,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -31,6 +34,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * An application on the Java library. It uses the same keys as the Go clients, and records its calls in the same way.
@@ -39,6 +45,7 @@ final class JavaClients implements AutoCloseable {
     static final String ROOT = "/soak/";
     private static final String BANK = ROOT + "bank/";
     private static final String COUNT = ROOT + "count";
+    private static final String DOOMED = ROOT + "doomed/";
     private static final Duration RECEIPT_TTL = Duration.ofMinutes(10); // longer than any outage
     private static final int ACCOUNTS = 5;
     private static final int TOTAL = 1000;
@@ -50,7 +57,9 @@ final class JavaClients implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "client"));
     private final List<Future<?>> workers = new ArrayList<>();
     private final AtomicLong writes = new AtomicLong();
-    private final Queue<Long> numbers = new ConcurrentLinkedQueue<>(); // of the successful increments
+    private final Queue<Line> increments = new ConcurrentLinkedQueue<>(); // the successful ones
+    private final Queue<String> doomedKeys = new ConcurrentLinkedQueue<>();
+    private final View view; // of a prefix in which no later event reveals a loss
     private volatile boolean draining; // the workers begin no further step
     private volatile boolean ending; // the counters also give up their retries
     private volatile long watched = 1;
@@ -60,6 +69,7 @@ final class JavaClients implements AutoCloseable {
         this.cluster = cluster;
         scenario = cluster.scenario;
         store = open(cluster, "app");
+        view = persist("a view", () -> store.view(DOOMED));
     }
 
     private static Quorate open(Cluster cluster, String user) {
@@ -104,7 +114,7 @@ final class JavaClients implements AutoCloseable {
         workers.add(threads.submit(() -> {
             while (!draining) {
                 step.run(client, random);
-                Conditions.pause(Duration.ofMillis(random.nextInt(pauseMillisMax)));
+                Conditions.pause(Duration.ofMillis(random.nextInt(pauseMillisMax * scenario.pace)));
             }
             return null;
         }));
@@ -201,7 +211,7 @@ final class JavaClients implements AutoCloseable {
             line.revision = outcome.revision();
             if (outcome.succeeded()) {
                 line.number = next;
-                numbers.add(next);
+                increments.add(line);
             }
         };
         while (!call(new Line(client, "count"), commit) && !ending) {
@@ -214,14 +224,22 @@ final class JavaClients implements AutoCloseable {
         draining = true;
         Conditions.await("the outcome of each increment", () -> workers.stream().allMatch(Future::isDone));
         requireRunning();
-        String stored = cluster.succeed(cluster.voters, "get --print-value-only " + COUNT)
-                .strip();
-        assertThat(stored).as("the count is exact").isEqualTo(String.valueOf(numbers.size()));
-        assertThat(numbers).as("each number is given out once").doesNotHaveDuplicates();
+        long stored = Long.parseLong(cluster.succeed(cluster.voters, "get --print-value-only " + COUNT)
+                .strip());
+        Set<Long> reported = increments.stream().map(line -> line.number).collect(Collectors.toSet());
+        assertThat(LongStream.rangeClosed(1, stored))
+                .as("each increment is reported")
+                .allMatch(reported::contains);
+        assertThat(increments.stream()
+                        .filter(line -> !history.overlaps(line, DatabaseFaults.LOSS))
+                        .map(line -> line.number))
+                .as("each number up to the count of " + stored + " is given out once")
+                .doesNotHaveDuplicates()
+                .allMatch(number -> number <= stored);
         try (Quorate root = open(cluster, "root")) {
             Cluster.retry("the revocation of the receipts", () -> revokeReceipts(root), String::isEmpty);
         }
-        return numbers.size();
+        return stored;
     }
 
     /** Returns why that must be retried, or nothing. */
@@ -309,6 +327,39 @@ final class JavaClients implements AutoCloseable {
         }
     }
 
+    /** Writes a key that the database is about to lose, and waits until the view has it. */
+    void writeDoomedKey() {
+        String written = persist("a write before the loss", () -> {
+            String key = DOOMED + writes.incrementAndGet(); // a failed attempt may take effect after the loss
+            store.put(key, "doomed");
+            return key;
+        });
+        Cluster.retry(written + " in the view", () -> view.snapshot().get(written), Optional::isPresent);
+        doomedKeys.add(written);
+    }
+
+    void requireNoLostKey() {
+        for (String key = doomedKeys.poll(); key != null; key = doomedKeys.poll()) {
+            String lost = key;
+            assertThat(persist("a read of " + lost, () -> store.get(lost)))
+                    .as("a lost write")
+                    .isEmpty();
+            Cluster.retry("a view without the lost write", () -> view.snapshot().get(lost), Optional::isEmpty);
+        }
+    }
+
+    private <T> T persist(String description, Supplier<T> call) {
+        Conditions.Attempt<Optional<T>> attempt = () -> {
+            try {
+                return Optional.of(call.get());
+            } catch (QuorateException e) {
+                history.say("waiting for " + description + ": " + e.getMessage());
+                return Optional.empty();
+            }
+        };
+        return Cluster.retry(description, attempt, Optional::isPresent).orElseThrow();
+    }
+
     /** Throws the exception with which a worker has ended, if there is one. */
     void requireRunning() throws ExecutionException, InterruptedException {
         for (Future<?> worker : workers) {
@@ -325,6 +376,7 @@ final class JavaClients implements AutoCloseable {
         ending = true;
         threads.shutdown();
         Conditions.await("the end of the Java clients", threads::isTerminated);
+        view.close();
         store.close();
     }
 }

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,6 +28,16 @@ final class Resources {
     private static final double MEBIBYTE = 1 << 20;
     private static final double GROWTH_MAX = 0.1;
 
+    private static final String DATABASE = "database";
+    private static final int WARM_PROCESS_SECONDS = 3600;
+    private static final String DATABASE_USE = """
+            SELECT concat_ws(' ',
+              (SELECT coalesce(sum(pg_total_relation_size(oid)), 0) FROM pg_class WHERE relnamespace = 'quorate'::regnamespace AND relkind = 'r'),
+              (SELECT count(*) FROM quorate.log) + (SELECT count(*) FROM quorate.durable)
+                + (SELECT count(*) FROM quorate.snapshot) + (SELECT count(*) FROM quorate.part),
+              (SELECT count(*) FROM pg_stat_activity WHERE usename = current_user AND pid <> pg_backend_pid()))
+            """;
+
     /** What is measured, with the growth that counts as noise however small the value is. */
     enum Resource {
         HEAP("heap after a full collection, MiB", 1),
@@ -34,7 +45,10 @@ final class Resources {
         THREADS("threads", 4),
         DESCRIPTORS("file descriptors", 8),
         DISK("data directory, MiB", 16),
-        OBJECTS("objects in the bucket", 10);
+        OBJECTS("objects in the bucket", 10),
+        TABLES("tables with their indexes, MiB", 8),
+        ROWS("rows in all tables", 2000),
+        CONNECTIONS("connections", 2);
 
         final String title;
         private final double noise;
@@ -71,6 +85,18 @@ final class Resources {
         }
         for (Bucket bucket : cluster.bucket().stream().toList()) {
             bucket.objects().ifPresent(count -> add(Resource.OBJECTS, "bucket", (double) count));
+        }
+        cluster.databases().ifPresent(this::sampleDatabase);
+    }
+
+    private void sampleDatabase(Databases databases) {
+        try {
+            String[] values = databases.direct().sql(DATABASE_USE).split(" ", -1);
+            add(Resource.TABLES, DATABASE, Long.parseLong(values[0]) / MEBIBYTE);
+            add(Resource.ROWS, DATABASE, Integer.parseInt(values[1]));
+            add(Resource.CONNECTIONS, DATABASE, Integer.parseInt(values[2]));
+        } catch (IllegalStateException ignored) {
+            // A fault has hit the database. An ageing run fails if it has no samples.
         }
     }
 
@@ -127,15 +153,19 @@ final class Resources {
     /** Compares the medians of the second and the last third of the run. The first third is for warming up. */
     List<String> growing() {
         List<String> growing = new ArrayList<>();
-        for (Resource resource : Resource.values()) {
+        boolean postgres = cluster.scenario.postgres;
+        EnumSet<Resource> absent =
+                postgres ? EnumSet.of(Resource.OBJECTS) : EnumSet.range(Resource.TABLES, Resource.CONNECTIONS);
+        for (Resource resource : EnumSet.complementOf(absent)) {
             Objects.requireNonNull(samples.get(resource), resource.title).forEach((name, series) -> {
                 int third = series.size() / 3;
                 double before = median(series.subList(third, 2 * third));
                 double after = median(series.subList(2 * third, series.size()));
                 String text =
                         String.format(Locale.ROOT, "%s of %s: %.1f, then %.1f", resource.title, name, before, after);
-                history.say(text);
-                if (after - before > Math.max(resource.noise, before * GROWTH_MAX)) {
+                boolean judged = !postgres || name.equals(DATABASE) || history.seconds() >= WARM_PROCESS_SECONDS;
+                history.say(text + (judged ? "" : " (judged only in a run of an hour)"));
+                if (judged && after - before > Math.max(resource.noise, before * GROWTH_MAX)) {
                     growing.add("resources level off: " + text);
                 }
             });

@@ -15,6 +15,18 @@ final class Scenario {
     final long seed;
     final int members;
 
+    /** Whether the members are instances whose log is in PostgreSQL. */
+    final boolean postgres;
+
+    final boolean pooler;
+    final boolean notifies;
+
+    /** {@code all}, or for a short run only two {@code failovers} or only the {@code disaster}. */
+    final String databaseFaults;
+
+    /** The factor of the clients' pauses. The database servers need their share of the CPU. */
+    final int pace;
+
     /** Whether the members are never restarted, so that their use of resources must level off. */
     final boolean ageing;
 
@@ -44,24 +56,38 @@ final class Scenario {
             String[] pair = setting.split("=", 2);
             given.put(pair[0], pair.length == 2 ? pair[1] : "");
         }
+        postgres = choose("log", "raft postgres", "raft").equals("postgres");
+        pace = postgres ? 3 : 1;
         given.putIfAbsent("ageing", "false");
         ageing = flag("ageing", "true false");
-        members = Integer.parseInt(draw("members", "3 3 5"));
-        from = draw("from", ageing ? "quorate" : "quorate quorate quorate release etcd");
+        members = Integer.parseInt(draw("members", postgres ? "2 3 3" : "3 3 5"));
+        from = draw("from", ageing || postgres ? "quorate" : "quorate quorate quorate release etcd");
         boolean etcd = from.equals("etcd");
-        engine = draw("engine", etcd ? "bbolt" : "mixed " + String.join(" ", ENGINES));
-        transport = draw("transport", etcd ? "http" : "http grpc");
-        autopilot = flag("autopilot", etcd ? "false" : "true true false");
+        engine = draw("engine", etcd ? "bbolt" : "mixed " + String.join(" ", engines()));
+        transport = postgres ? "" : draw("transport", etcd ? "http" : "http grpc");
+        autopilot = !postgres && flag("autopilot", etcd ? "false" : "true true false");
         auth = flag("auth", "true false");
-        mtls = flag("mtls", auth && autopilot ? "true" : "true false"); // or no member could be replaced
-        bucket = flag("bucket", etcd ? "false" : ageing ? "true" : "true true true false");
-        quotas = flag("quotas", etcd ? "false" : "true false");
+        // Without mTLS, the autopilot could not replace a member of a cluster with authentication.
+        mtls = !postgres && flag("mtls", auth && autopilot ? "true" : "true false");
+        bucket = !postgres && flag("bucket", etcd ? "false" : ageing ? "true" : "true true true false");
+        quotas = !postgres && flag("quotas", etcd ? "false" : "true false");
         autoCompaction = flag("auto-compaction", "true false");
-        heapMebibytes = Integer.parseInt(draw("heap", "64 128 512"));
-        electionMillis = Integer.parseInt(draw("election-timeout", "500 1000"));
+        heapMebibytes = Integer.parseInt(draw("heap", postgres ? "256 512" : "64 128 512"));
+        electionMillis = postgres ? 0 : Integer.parseInt(draw("election-timeout", "500 1000"));
+        pooler = postgres && flag("pgbouncer", "true false");
+        notifies = postgres && flag("notify", "true true false");
+        databaseFaults = postgres && !ageing ? choose("database-faults", "all failovers disaster", "all") : "";
         if (!given.isEmpty()) {
             throw new IllegalArgumentException("unknown settings " + given.keySet() + "; a valid list is: " + text);
         }
+    }
+
+    private List<String> engines() {
+        return postgres ? List.of("memory", "rocksdb", "h2", "bbolt") : ENGINES;
+    }
+
+    String engineOf(int member) {
+        return engine.equals("mixed") ? engines().get(member % engines().size()) : engine;
     }
 
     private boolean flag(String name, String choices) {
@@ -70,8 +96,12 @@ final class Scenario {
 
     private String draw(String name, String choices) {
         List<String> values = List.of(choices.split(" "));
-        String drawn = values.get(Math.floorMod(random.nextLong(), values.size()));
-        String value = Objects.requireNonNullElse(given.remove(name), drawn);
+        return choose(name, choices, values.get(Math.floorMod(random.nextLong(), values.size())));
+    }
+
+    private String choose(String name, String choices, String fallback) {
+        List<String> values = List.of(choices.split(" "));
+        String value = Objects.requireNonNullElse(given.remove(name), fallback);
         if (!values.contains(value)) {
             throw new IllegalArgumentException("after \"" + text + "\", " + name + " must be one of "
                     + values.stream().distinct().toList());

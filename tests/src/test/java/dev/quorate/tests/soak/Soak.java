@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.log.postgres.TestPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -36,6 +38,7 @@ final class Soak {
     static final Path TOP = Path.of("..").toAbsolutePath().normalize();
 
     private static final Duration STORM = Duration.ofSeconds(20);
+    private static final Duration TIME_PER_FAILOVER = Duration.ofSeconds(75);
     private static final Duration CHECK_LIMIT = Duration.ofMinutes(20);
 
     interface Action {
@@ -75,7 +78,10 @@ final class Soak {
 
     /** Returns the violated rules. The folder then has the history, the logs of the members and the plots. */
     List<String> run() throws IOException, InterruptedException {
-        Runnable cleanup = () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+        Runnable cleanup = () -> ProcessHandle.current()
+                .descendants()
+                .filter(process -> !TestPostgres.owns(process))
+                .forEach(ProcessHandle::destroyForcibly);
         Runtime.getRuntime().addShutdownHook(new Thread(cleanup, "cleanup"));
         ProcessBuilder build = new ProcessBuilder("go", "build", "-trimpath", "-o", goProgram.toString(), "./soak")
                 .directory(TOP.resolve("dev/measure/scale").toFile());
@@ -122,14 +128,15 @@ final class Soak {
             long end = System.nanoTime() + duration.toNanos();
             repeat(() -> true, () -> Duration.ofMillis(300), () -> supervise(cluster));
             repeat(() -> true, () -> duration.dividedBy(100).plusSeconds(2), resources::sample);
-            Storm storm = new Storm(cluster, history);
+            Storm storm = new Storm(cluster, history, javaClients);
             CalmChecks checks = new CalmChecks(cluster, history);
-            while (System.nanoTime() < end && violations.isEmpty()) {
+            while ((System.nanoTime() < end || lacksFailovers(cluster)) && violations.isEmpty()) {
                 storm.run();
                 if (violations.isEmpty()) {
                     double from = history.seconds();
                     history.say("calm period");
                     checks.run();
+                    javaClients.requireNoLostKey();
                     history.mark("calm period", from);
                 }
                 javaClients.requireRunning();
@@ -157,12 +164,19 @@ final class Soak {
         }
     }
 
+    /** A slow machine takes longer instead of leaving faults out. */
+    private boolean lacksFailovers(Cluster cluster) {
+        long due = scenario.ageing ? 0 : Math.max(1, duration.dividedBy(TIME_PER_FAILOVER));
+        return cluster.databases().filter(servers -> servers.failovers() < due).isPresent();
+    }
+
     private Process startGoClients(Cluster cluster, History history) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 goProgram.toString(),
                 "clients",
                 history.file.toString(),
                 Long.toUnsignedString(scenario.seed),
+                String.valueOf(scenario.pace),
                 scenario.auth ? Cluster.PASSWORD : "",
                 scenario.mtls ? cluster.authorityFile().toString() : "",
                 cluster.identity("client").toString()));
@@ -191,11 +205,19 @@ final class Soak {
         private final SplittableRandom compactions = scenario.random("compactions");
         private final Operator operator;
 
-        Storm(Cluster cluster, History history) {
+        Storm(Cluster cluster, History history, JavaClients clients) {
             operator = new Operator(cluster, history);
-            add("partitions", 10_000, new Faults(cluster, history, scenario.random("network"))::partition);
-            add("processes", 10_000, new Faults(cluster, history, scenario.random("process"))::strikeProcess);
-            add("tasks", 3_000, operator::work);
+            Faults network = new Faults(cluster, history, scenario.random("network"));
+            Faults processes = new Faults(cluster, history, scenario.random("process"));
+            if (scenario.postgres) {
+                add("partitions", 20_000, network::databasePartition);
+                add("processes", 20_000, processes::strikeProcess);
+                add("rounds", scenario.ageing ? 30_000 : 4_000, new DatabaseFaults(cluster, history, clients)::round);
+            } else {
+                add("partitions", 10_000, network::partition);
+                add("processes", 10_000, processes::strikeProcess);
+                add("tasks", 3_000, operator::work);
+            }
             if (scenario.bucket) {
                 add("outages", 25_000, new Faults(cluster, history, scenario.random("bucket"))::bucketOutage);
             }
@@ -208,12 +230,12 @@ final class Soak {
 
         /** Returns when the faults have ended and the last task is complete, or after a violation. */
         void run() {
-            long end = System.nanoTime() + STORM.toNanos();
+            long end = System.nanoTime() + Math.min(STORM.toNanos(), duration.toNanos());
             List<Future<?>> running = new ArrayList<>();
             lanes.forEach((action, pause) -> running.add(repeat(() -> System.nanoTime() < end, pause, action)));
             Future<?> compacting = repeat(
                     () -> !running.stream().allMatch(Future::isDone),
-                    () -> Duration.ofMillis(compactions.nextInt(4_000)),
+                    () -> Duration.ofMillis(compactions.nextInt(4_000 * scenario.pace)),
                     operator::compact);
             Conditions.holdsWithin(
                     Duration.ofDays(1), // each step has a limit of its own
@@ -246,6 +268,10 @@ final class Soak {
     private static String counts(Cluster cluster, History history) throws IOException {
         Map<String, Long> marks =
                 history.marks().stream().collect(Collectors.groupingBy(History.Mark::name, Collectors.counting()));
+        if (cluster.scenario.postgres) {
+            return cluster.databases().orElseThrow().failovers() + " failovers, "
+                    + cluster.logged("so the store is loaded again").size() + " reloads, " + new TreeMap<>(marks);
+        }
         return String.format(
                 Locale.ROOT,
                 "%d compactions, %d backups, %d leader changes, %d replaced members",

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two minutes of one scenario with all features. {@code dev/test/soak} runs the other scenarios, and longer ones. */
+/** One short scenario for each log. {@code dev/test/soak} runs the other scenarios, and longer ones. */
 @Tag("alone")
 class SoakIT {
     private static final String SETTINGS = "members=3 from=quorate engine=mixed transport=http autopilot=true auth=true"
@@ -31,10 +31,24 @@ class SoakIT {
         try (Network probe = Network.cuttableIfPermitted(1)) {
             probe.skipUnlessCuttable();
         }
-        Scenario scenario = new Scenario(TestSeed.VALUE, List.of(SETTINGS.split(" ")));
+        requireNoViolation(SETTINGS, 120, work);
+    }
 
-        assertThat(new Soak(scenario, Duration.ofMinutes(2), work).run())
-                .as("violations of dev/test/soak --time 2m %s, with the files in %s", scenario, work)
+    @Test
+    void keepsItsGuaranteesThroughFailoversOfTheDatabase(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path work)
+            throws IOException, InterruptedException {
+        TestPrograms.etcdProgramOrSkip("etcdctl");
+        TestPrograms.skipWithout("go");
+        requireNoViolation(
+                "log=postgres members=2 engine=mixed auth=false pgbouncer=true database-faults=failovers", 8, work);
+    }
+
+    private static void requireNoViolation(String settings, int seconds, Path work)
+            throws IOException, InterruptedException {
+        Scenario scenario = new Scenario(TestSeed.VALUE, List.of(settings.split(" ")));
+
+        assertThat(new Soak(scenario, Duration.ofSeconds(seconds), work).run())
+                .as("violations of dev/test/soak --time %ds %s, with the files in %s", seconds, scenario, work)
                 .isEmpty();
     }
 }
