@@ -82,7 +82,10 @@ class Application:
                     argv = java("1000m", "zookeeper-server", self.root / f"m{member}", self.port, member)
                     self.pids.append(pair.spawn(argv, stdin=subprocess.DEVNULL, stdout=log, stderr=log).pid)
                 arguments = [self.port, self.port + 1, self.port + 2]
-            argv = java("2g", self.system, *arguments)
+        self.launch(java("2g", self.system, *arguments))
+
+    def launch(self, argv: list[str]) -> None:
+        with open(self.root / "application.log", "a") as log:
             self.jvm = pair.spawn(argv, text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log)
         self.pids.append(self.jvm.pid)
         self.answer()
@@ -99,9 +102,9 @@ class Application:
         log = (self.root / "application.log").read_text(errors="replace")[-1500:]
         raise Failure(f"the application of {self.system} has ended or does not answer; its log ends:\n{log}")
 
-    def run(self, load: str) -> Figures:
+    def run(self, load: str, count: int = 0) -> Figures:
         """Adds the CPU milliseconds per operation, of the application and of the servers."""
-        count, before = LOADS[load][0], pair.usage()
+        count, before = count or LOADS[load][0], pair.usage()
         print(load, count, file=self.jvm.stdin, flush=True)
         figures, after = self.answer(), pair.usage()
         *servers, own = ((after[pid] - before[pid]) * 1000 / count for pid in self.pids)

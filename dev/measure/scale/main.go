@@ -45,7 +45,7 @@ var (
 	size        = flag.Int("size", 1000, "bytes per value")
 	seconds     = flag.Float64("seconds", 20, "length of the load calm, and time limit of the load join")
 	leases      = flag.Int("leases", 20_000, "leases that expire together")
-	requests    = flag.Int("requests", 10_000, "of the load kubernetes")
+	requests    = flag.Int("requests", 10_000, "of the load kubernetes, and of the loads of dev/measure/postgres")
 	perResource = flag.Int("objects", 1000, "of each resource of that load")
 	joiner      = flag.String("joiner", "", "client address of the new member of the load join")
 
@@ -53,6 +53,8 @@ var (
 		"ready": ready, "calm": calm, "load": load, "count": count, "pages": pages, "scattered": scattered,
 		"overwrite": overwrite, "compact": compact, "expiry": expiry, "second": second, "objects": objects,
 		"kubernetes": kubernetes, "writes": writes, "fill": fill, "join": join, "heal": heal,
+		"many-creates": manyCreates, "single-creates": singleCreates, "single-gets": singleGets, "watch-delay": watchDelay,
+		"mutex-turns": mutexTurns, "keep-leases": keepLeases,
 	}
 
 	ctx      = context.Background()

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.bench.application;
 
+import dev.quorate.Quorate;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
@@ -25,9 +26,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Three instances of an application in one JVM, each with its own member. Equal numbers of calls go through each
  * member, so it does not matter which one leads.
  *
- * <p>The arguments are {@code SYSTEM PORT PORT PORT} for servers, {@code SYSTEM FOLDER PORT} for embedded members, and
- * {@code zookeeper-server FOLDER PORT MEMBER} to be a server. The program prints a line when it is ready. It answers
- * each line {@code LOAD COUNT} of its input with a line of JSON.
+ * <p>The arguments are {@code SYSTEM PORT PORT PORT} for servers, {@code SYSTEM FOLDER PORT} for embedded members,
+ * {@code SYSTEM URL} for a database, and {@code zookeeper-server FOLDER PORT MEMBER} to be a server. The program prints
+ * a line when it is ready. It answers each line {@code LOAD COUNT} of its input with a line of JSON.
  */
 public final class ApplicationLoad {
     private static final int KEYS = 1024;
@@ -42,17 +43,20 @@ public final class ApplicationLoad {
         T run(int number) throws Exception;
     }
 
-    private final List<Instance> instances;
+    private final List<Locking> instances;
     private final List<Callable<AutoCloseable>> ownLocks;
     private final List<Callable<AutoCloseable>> sharedLocks;
     private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
     private final AtomicBoolean locked = new AtomicBoolean();
     private long sequence;
 
-    private ApplicationLoad(List<Instance> instances) throws Exception {
+    private ApplicationLoad(List<Locking> instances) throws Exception {
         this.instances = instances;
-        ownLocks = inParallel(3, number -> instance(number).lock("/own" + number));
-        sharedLocks = inParallel(CONTENDERS, number -> instance(number).lock("/shared"));
+        ownLocks = inParallel(3, number -> instances.get(number).lock("/own" + number));
+        sharedLocks = inParallel(CONTENDERS, number -> instances.get(number % 3).lock("/shared"));
+        if (!(instances.get(0) instanceof Instance)) {
+            return;
+        }
         for (int number = 0; number < 3; number++) {
             instance(number).create("/signal" + number, new byte[VALUE_BYTES]);
         }
@@ -77,6 +81,9 @@ public final class ApplicationLoad {
             thread.getThreadGroup().uncaughtException(thread, failure);
             Runtime.getRuntime().halt(1);
         });
+        if (arguments[0].equals("registry")) {
+            RegistryInstance.createTables(arguments[1]);
+        }
         ApplicationLoad load = new ApplicationLoad(inParallel(3, number -> open(arguments, number)));
         System.out.println("{}");
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -87,7 +94,12 @@ public final class ApplicationLoad {
         Runtime.getRuntime().halt(0);
     }
 
-    private static Instance open(String[] arguments, int number) throws Exception {
+    private static Locking open(String[] arguments, int number) throws Exception {
+        if (arguments.length == 2) {
+            return arguments[0].equals("registry")
+                    ? RegistryInstance.connect(arguments[1])
+                    : new QuorateInstance(Quorate.open(arguments[1]));
+        }
         boolean embedded = arguments.length == 3;
         int port = Integer.parseInt(arguments[embedded ? 2 : number + 1]);
         Path folder = Path.of(arguments[1], "m" + number);
@@ -106,7 +118,7 @@ public final class ApplicationLoad {
     }
 
     private Instance instance(int number) {
-        return instances.get(number % 3);
+        return (Instance) instances.get(number % 3);
     }
 
     private String run(String load, int count) throws Exception {
@@ -118,6 +130,7 @@ public final class ApplicationLoad {
                         count,
                         (thread, number) -> ownLocks.get(number % 3).call().close());
             case "handover" -> repeat(CONTENDERS, count, (thread, number) -> holdAlone(sharedLocks.get(thread)));
+            case "pass" -> passes(count);
             case "put" -> repeat(WRITERS, count, (thread, number) -> putAnywhere(instance(thread)));
             case "callback" -> callbacks(count);
             default -> throw new IllegalArgumentException("unknown load " + load);
@@ -135,6 +148,26 @@ public final class ApplicationLoad {
         }
         locked.set(false);
         hold.close();
+    }
+
+    /** Returns the times from the start of a release until a waiter in another instance has the lock. */
+    private long[] passes(int count) throws Exception {
+        long[] nanos = new long[count];
+        for (int number = 0; number < count; number++) {
+            AutoCloseable hold = sharedLocks.get(number % 3).call();
+            Callable<AutoCloseable> next = sharedLocks.get((number + 1) % 3);
+            Future<Long> acquired = THREADS.submit(() -> {
+                AutoCloseable taken = next.call();
+                long now = System.nanoTime();
+                taken.close();
+                return now;
+            });
+            Thread.sleep(40 + 100L * number / count); // covers a polling interval evenly
+            long start = System.nanoTime();
+            hold.close();
+            nanos[number] = acquired.get() - start;
+        }
+        return nanos;
     }
 
     private static void putAnywhere(Instance instance) throws Exception {

@@ -1,18 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.bench.application;
 
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
 /** One instance of an application, with its client for one member. Thread-safe. */
-interface Instance {
+interface Instance extends Locking {
     void create(String key, byte[] value) throws Exception;
 
     /** Overwrites a key that exists. */
     void put(String key, byte[] value) throws Exception;
-
-    /** Returns a lock for one thread. Each call of it waits for the lock, and returns what releases it. */
-    Callable<AutoCloseable> lock(String name) throws Exception;
 
     /** Passes each new value of a key to a callback. Returns when no later write can be missed. */
     void subscribe(String key, Consumer<byte[]> callback) throws Exception;
