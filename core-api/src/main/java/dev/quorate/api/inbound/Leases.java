@@ -32,6 +32,12 @@ public interface Leases {
      */
     CompletableFuture<LeaseKeepAliveResponse> keepAlive(long id);
 
+    /** Returns how many renewals of one stream a transport may have pending. */
+    @API(status = API.Status.INTERNAL)
+    default int renewalsAtOnce() {
+        return 1;
+    }
+
     /**
      * Returns the remaining TTL of a lease.
      *

@@ -31,6 +31,11 @@ record AuditedLeases(Leases service, CallAudit audit) implements Leases {
     }
 
     @Override
+    public int renewalsAtOnce() {
+        return service.renewalsAtOnce();
+    }
+
+    @Override
     public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long id, boolean keys) {
         return audit.read(Subject.ofId(LeaseMethods.TIME_TO_LIVE, id), service.timeToLive(id, keys));
     }

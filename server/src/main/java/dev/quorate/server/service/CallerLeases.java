@@ -51,6 +51,11 @@ record CallerLeases(LeaseService service, Access access, Lessor lessor, LeaseKee
     }
 
     @Override
+    public int renewalsAtOnce() {
+        return service.renewalsAtOnce();
+    }
+
+    @Override
     public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long id, boolean keys) {
         CompletableFuture<LeaseTimeToLiveResponse> response = access.asUser(() -> service.timeToLive(id, keys));
         if (!keys) {

@@ -13,6 +13,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** Renews leases through the log. Every instance has their timers, so nothing is forwarded. */
 record LoggedLeases(Lessor lessor, Replication replication, Clock clock) implements LeaseKeeping {
+    /** A client has one stream for all its leases, and their renewals must share commits. */
+    @Override
+    public int renewalsAtOnce() {
+        return 256;
+    }
+
     @Override
     public CompletableFuture<Long> renew(long id) {
         return replication.proposals().propose(LogCommand.RENEW.of(id)).thenApply(applied -> {

@@ -51,6 +51,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -74,12 +75,14 @@ class PostgresInstancesIT extends ServicesContract {
     private final List<RemoteServices> connections = new ArrayList<>();
     private final AtomicInteger turn = new AtomicInteger();
     private @Nullable TestPostgres postgres;
+    private TestPostgres.@Nullable Database database;
     private @Nullable Instances instances;
 
     @BeforeAll
     void start(@TempDir Path work) throws Exception {
         postgres = TestPostgres.newest();
-        instances = Instances.start(Instances.commands(postgres.createDatabase().url(), work, ENGINES).stream()
+        database = postgres.createDatabase();
+        instances = Instances.start(Instances.commands(database.url(), work, ENGINES).stream()
                 .map(command -> command.flags("--quota-backend-bytes=" + (16 << 20))
                         .javaOptions("-Dquorate.database.snapshot-bytes=65536"))
                 .toList());
@@ -208,6 +211,21 @@ class PostgresInstancesIT extends ServicesContract {
 
     private static String longer(Optional<Entry> entry) {
         return entry.map(Entry::text).orElse("") + "x";
+    }
+
+    @Test
+    void letsTheRenewalsOfOneStreamShareCommits() {
+        long lease = putWithLease(0, "renewed", 600);
+        String lastRow = "SELECT max(n) FROM quorate.log";
+        long before = Long.parseLong(Objects.requireNonNull(database).sql(lastRow));
+        var renewals = LongStream.range(0, 400)
+                .mapToObj(n -> connections.get(0).leases().keepAlive(lease ^ n))
+                .toList();
+        for (int n = 0; n < renewals.size(); n++) {
+            assertThat(get(renewals.get(n)).id()).isEqualTo(lease ^ n);
+        }
+        assertThat(get(renewals.get(0)).ttlSeconds()).isEqualTo(600);
+        assertThat(Long.parseLong(database.sql(lastRow)) - before).isLessThan(renewals.size());
     }
 
     @Test

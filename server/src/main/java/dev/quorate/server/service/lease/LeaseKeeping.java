@@ -29,6 +29,11 @@ public interface LeaseKeeping {
         return timeToLive(id, keys);
     }
 
+    /** Returns how many renewals of one stream may be pending. */
+    default int renewalsAtOnce() {
+        return 1;
+    }
+
     /** Starts the periodic work. */
     default void schedule(Schedule schedule) {}
 

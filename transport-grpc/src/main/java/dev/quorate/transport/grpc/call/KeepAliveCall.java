@@ -14,11 +14,15 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Call of {@code etcdserverpb.Lease/LeaseKeepAlive}. Serves one request at a time: it asks gRPC for the next one after
- * the last response was sent and while the connection is writable, so a slow client costs no memory.
+ * Call of {@code etcdserverpb.Lease/LeaseKeepAlive}. Responds in the order of the requests. It asks gRPC for the next
+ * one only while fewer than {@link Leases#renewalsAtOnce} are pending and the connection is writable, so a slow client
+ * costs no memory.
  */
 final class KeepAliveCall extends ServerCall.Listener<Bytes> {
     private static final int RESPONSE_BYTES = 64;
@@ -52,7 +56,9 @@ final class KeepAliveCall extends ServerCall.Listener<Bytes> {
     private final StreamMetrics metrics;
     private final Leases leases;
     private final ReplyQueue replies = ReplyQueue.ofThisLoop();
-    private boolean serving; // confined, as the fields below, to the event loop
+    // Confined to the event loop.
+    private final Queue<CompletableFuture<LeaseKeepAliveResponse>> pending = new ArrayDeque<>();
+    private boolean requested = true;
     private boolean halfClosed;
     private boolean ended;
 
@@ -71,20 +77,34 @@ final class KeepAliveCall extends ServerCall.Listener<Bytes> {
             end(refusal);
             return;
         }
-        serving = true;
+        requested = false;
+        CompletableFuture<LeaseKeepAliveResponse> renewal = renew(message);
+        pending.add(renewal);
+        renewal.whenComplete((response, failure) -> replies.offer(call, this::sendFinished));
+        requestNext();
+    }
+
+    private CompletableFuture<LeaseKeepAliveResponse> renew(Bytes message) {
         try {
-            leases.keepAlive(LeaseMethods.KEEP_ALIVE.request().decode(message).id())
-                    .whenComplete((response, failure) -> replies.offer(call, () -> send(response, failure)));
+            return leases.keepAlive(
+                    LeaseMethods.KEEP_ALIVE.request().decode(message).id());
         } catch (MalformedProtoException e) {
             metrics.receiveFailed(StreamMetrics.KEEP_ALIVE);
-            send(null, e);
+            return CompletableFuture.failedFuture(e);
         } catch (RuntimeException e) {
-            send(null, e);
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void sendFinished() {
+        while (!pending.isEmpty() && pending.element().isDone()) {
+            CompletableFuture<LeaseKeepAliveResponse> renewal = pending.remove();
+            Throwable failure = renewal.handle((response, thrown) -> thrown).join();
+            send(failure == null ? renewal.join() : null, failure);
         }
     }
 
     private void send(@Nullable LeaseKeepAliveResponse response, @Nullable Throwable failure) {
-        serving = false;
         if (ended) {
             return;
         }
@@ -96,7 +116,7 @@ final class KeepAliveCall extends ServerCall.Listener<Bytes> {
         LeaseMessages.write(writer, response);
         output.add(RESPONSE_BYTES);
         call.sendMessage(writer.toBytes());
-        if (halfClosed) {
+        if (halfClosed && pending.isEmpty()) {
             end(Status.OK);
         } else {
             requestNext();
@@ -104,7 +124,8 @@ final class KeepAliveCall extends ServerCall.Listener<Bytes> {
     }
 
     private void requestNext() {
-        if (!ended && output.hasRoom()) {
+        if (!ended && !requested && pending.size() < leases.renewalsAtOnce() && output.hasRoom()) {
+            requested = true;
             call.request(1);
         }
     }
@@ -117,7 +138,7 @@ final class KeepAliveCall extends ServerCall.Listener<Bytes> {
     @Override
     public void onHalfClose() {
         halfClosed = true;
-        if (!serving) {
+        if (pending.isEmpty()) {
             end(Status.OK);
         }
     }
