@@ -191,7 +191,7 @@ final class DatabaseFaults {
             databases.primary().restore(dump, databases.direct(), "--clean", "--single-transaction");
             return true;
         } catch (AssertionError e) {
-            if (!String.valueOf(e.getMessage()).contains("could not execute query: ERROR:  deadlock detected")) {
+            if (!e.toString().contains("could not execute query: ERROR:  deadlock detected")) {
                 throw e;
             }
             history.say("the restore has met a deadlock, and is repeated");
