@@ -2,6 +2,7 @@
 package dev.quorate.raft.spi;
 
 import dev.quorate.raft.spi.contract.SharedLogContract;
+import java.util.Objects;
 
 class FakeDatabaseTest extends SharedLogContract {
     private final FakeDatabase database = new FakeDatabase();
@@ -24,7 +25,7 @@ class FakeDatabaseTest extends SharedLogContract {
 
     @Override
     protected void deletePart(long snapshotId, int number) {
-        database.tables().parts.get(snapshotId).remove(number);
+        Objects.requireNonNull(database.tables().parts.get(snapshotId)).remove(number);
     }
 
     @Override

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the contract of {@link Consensus} on {@link SharedConsensus}. */
 final class SharedConsensusTest extends ConsensusContract implements Clock {
+    @SuppressWarnings("StaticAssignmentOfThrowable") // thrown very often, and its stack trace is never read
     private static final SharedLogException AWAY =
             new SharedLogException(SharedLogException.Kind.UNAVAILABLE, "isolated", "wait");
 

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** The database servers of a {@link SharedSimulation}, and their current faults. */
 final class SharedDatabase {
     static final long STORE_ID = 0xD;
+
+    @SuppressWarnings("StaticAssignmentOfThrowable") // thrown very often, and its stack trace is never read
     static final SharedLogException AWAY = new SharedLogException(Kind.UNAVAILABLE, "the connection is broken", "wait");
 
     FakeDatabase primary;
