@@ -20,6 +20,10 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client</artifactId><scope>runtime</scope></dependency>
+    <!-- An application with a PostgreSQL database has the driver, and no other needs it. -->
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-log-postgres</artifactId><scope>runtime</scope>
+      <exclusions><exclusion><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></exclusion></exclusions>
+    </dependency>
 
     <!-- The application brings its own versions of these. The code is compiled against the oldest. -->
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version><scope>provided</scope></dependency>
@@ -40,6 +44,13 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.21</version><scope>provided</scope></dependency>
 
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.springframework</groupId><artifactId>spring-jdbc</artifactId><version>6.2.19</version><scope>test</scope></dependency>
+    <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>6.3.3</version><scope>test</scope></dependency>
+    <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-database-postgresql</artifactId><version>11.7.2</version><scope>test</scope>
+      <exclusions><exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-log-postgres</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.security</groupId><artifactId>spring-security-crypto</artifactId><version>${spring-security.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.4</version><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
@@ -65,6 +76,10 @@
             <dependency>org.reactivestreams:reactive-streams</dependency>
             <dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
             <dependency>dev.quorate:quorate-server</dependency> <!-- these are found at run time -->
+            <dependency>dev.quorate:quorate-log-postgres</dependency>
+            <dependency>dev.quorate:quorate-raft-spi</dependency>
+            <dependency>com.zaxxer:HikariCP</dependency>
+            <dependency>org.flywaydb:flyway-database-postgresql</dependency>
             <dependency>org.yaml:snakeyaml</dependency>
             <dependency>ch.qos.logback:logback-classic</dependency>
             <dependency>dev.quorate:quorate-security</dependency>

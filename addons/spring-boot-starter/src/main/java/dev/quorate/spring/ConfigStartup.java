@@ -103,10 +103,10 @@ final class ConfigStartup implements ApplicationListener<SpringApplicationEvent>
         boolean needed = lastChance && places.stream().anyMatch(place -> !place.optional);
         QuorateProperties properties = QuorateProperties.of(environment);
         if (SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)
-                && (properties.embedded() || properties.url().isBlank())) {
+                && (properties.embedded() || properties.lacksUrl())) {
             log.info("AOT processing opens no embedded store, so stored properties do not affect which beans exist");
             return true;
-        } else if (!needed && properties.url().isBlank()) {
+        } else if (!needed && properties.lacksUrl()) {
             return false;
         }
         sources.processed(environment, processors);

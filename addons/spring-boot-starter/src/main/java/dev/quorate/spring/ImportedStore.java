@@ -69,7 +69,13 @@ final class ImportedStore {
         metrics = ClassUtils.isPresent(QuorateAutoConfiguration.MICROMETER, ImportedStore.class.getClassLoader())
                 ? Meters.create()
                 : null;
-        store = properties.open(() -> properties.ssl().bundleOf(environment), metrics);
+        try {
+            store = properties.open(environment, () -> properties.ssl().bundleOf(environment), metrics);
+        } catch (RuntimeException e) {
+            throw properties.inDatabase() && !(e instanceof QuorateSettingsException)
+                    ? QuorateSettingsException.beforeMigrations(e)
+                    : e;
+        }
     }
 
     /** Adds the properties of the store to the environment. */
@@ -145,9 +151,7 @@ final class ImportedStore {
                 .collect(Collectors.joining(",", "\"--quorate.skip-keys=", "\""));
     }
 
-    /**
-     * Returns the advice for any failed startup, if the store has supplied values and runs only in this application.
-     */
+    /** Returns the advice for any failed startup, if the store has supplied values and runs inside this application. */
     Optional<String> remedy() {
         return Optional.ofNullable(properties.embedded() ? latest : null)
                 .map(entry -> "If a value in the embedded store has caused this failure, start without the key that"

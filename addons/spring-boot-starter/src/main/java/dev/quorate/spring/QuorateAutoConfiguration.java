@@ -77,6 +77,7 @@ public final class QuorateAutoConfiguration {
         }
         QuorateProperties properties = QuorateProperties.of(environment);
         Quorate store = properties.open(
+                environment,
                 () -> bundles.getIfAvailable(DefaultSslBundleRegistry::new)
                         .getBundle(properties.ssl().bundle()),
                 metrics.getIfAvailable());

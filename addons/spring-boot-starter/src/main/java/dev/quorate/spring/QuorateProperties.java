@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -74,18 +74,24 @@ record QuorateProperties(
     /** Returns the properties that {@link #open} uses, with unresolved placeholders, which may be random. */
     static Map<String, String> written(Environment environment) {
         Binder binder = new Binder(ConfigurationPropertySources.get(environment));
-        return Stream.concat(
+        Map<String, String> all = new HashMap<>();
+        Stream.concat(
                         Stream.of("url", "url[0]", "user", "password", "time-limit", "ttl", "start-limit"),
                         Stream.of("ssl.bundle", "ssl.trust-certificate", "ssl.certificate", "ssl.private-key"))
                 .map(name -> "quorate." + name)
-                .collect(Collectors.toMap(
-                        name -> name, name -> binder.bind(name, String.class).orElse("")));
+                .forEach(name -> all.put(name, binder.bind(name, String.class).orElse("")));
+        if (all.getOrDefault("quorate.url", "").contains("${" + DatabaseUrl.PROPERTY)) {
+            all.put(
+                    DatabaseUrl.PROPERTY,
+                    binder.bind(DatabaseUrl.PROPERTY, String.class).orElse(""));
+        }
+        return all;
     }
 
     /** Opens the store. Only an embedded one reports to the metrics. */
-    Quorate open(Supplier<SslBundle> bundle, @Nullable Metrics metrics) {
+    Quorate open(Environment environment, Supplier<SslBundle> bundle, @Nullable Metrics metrics) {
         try {
-            QuorateBuilder builder = builder(bundle);
+            QuorateBuilder builder = builder(environment, bundle);
             if (embedded() && metrics != null) {
                 builder.metrics(metrics);
             }
@@ -96,7 +102,16 @@ record QuorateProperties(
     }
 
     boolean embedded() {
-        return hasScheme("mem:") || hasScheme("file:");
+        return hasScheme("mem:") || hasScheme("file:") || inDatabase();
+    }
+
+    boolean inDatabase() {
+        return DatabaseUrl.matches(url);
+    }
+
+    /** Returns whether the URL is missing, or begins with a placeholder that has no value. */
+    boolean lacksUrl() {
+        return url.isBlank() || url.startsWith("${");
     }
 
     boolean hasScheme(String scheme) {
@@ -104,14 +119,18 @@ record QuorateProperties(
     }
 
     /** Throws {@link IllegalArgumentException} if the properties do not fit together. */
-    private QuorateBuilder builder(Supplier<SslBundle> bundle) {
+    private QuorateBuilder builder(Environment environment, Supplier<SslBundle> bundle) {
         if (url.isBlank()) {
             throw new IllegalArgumentException("quorate.url is not set");
+        } else if (lacksUrl()) {
+            throw new IllegalArgumentException(
+                    "quorate.url refers to " + url.replaceFirst("(?s)..([\\w.-]*).*", "$1") + ", which is not set");
         } else if (user.isEmpty() != password.isEmpty()) {
             throw new IllegalArgumentException("quorate.user and quorate.password must be set together");
         }
-        QuorateBuilder builder = Quorate.builder(url);
-        if (!user.isEmpty()) {
+        QuorateBuilder builder =
+                Quorate.builder(inDatabase() ? DatabaseUrl.complete(url, user, password, environment) : url);
+        if (!user.isEmpty() && !inDatabase()) {
             builder.user(user, password);
         }
         if (timeLimit != null) {

@@ -10,6 +10,7 @@ final class QuorateSettingsException extends RuntimeException {
             Correct the properties quorate.*. The property quorate.url has no default, and is one of:
 
                 https://a:2379,https://b:2379   a cluster of Quorate or etcd
+                ${spring.datasource.url}        a store in the application's PostgreSQL database
                 file:data                       a member in this process, with a data directory
                 mem:                            a member in memory, which no other process shares; for tests
 
@@ -25,6 +26,15 @@ final class QuorateSettingsException extends RuntimeException {
     QuorateSettingsException(String message, String action) {
         super(message);
         this.action = action;
+    }
+
+    static QuorateSettingsException beforeMigrations(RuntimeException cause) {
+        QuorateSettingsException failure = new QuorateSettingsException(
+                "Cannot open Quorate for spring.config.import: " + cause.getMessage(),
+                "An import opens the store before Flyway and Liquibase run. If a migration creates the store's schema"
+                        + " or grants access to it, start the application once without the import.");
+        failure.initCause(cause);
+        return failure;
     }
 
     static QuorateSettingsException missingLibrary(String property, String artifact) {

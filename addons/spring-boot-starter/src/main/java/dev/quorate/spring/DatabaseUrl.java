@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spring;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Completes a database URL with the settings of the application's data source. It reads properties and no bean, because
+ * an import opens the store before any bean exists. The store never uses the application's pool.
+ */
+final class DatabaseUrl {
+    static final String PROPERTY = "spring.datasource.url";
+    private static final Pattern SCHEME = Pattern.compile("(?i)\\s*(jdbc|postgres|postgresql):");
+
+    /** Parameters that can lead to another server or database. */
+    private static final Pattern ADDRESS = Pattern.compile("(?i)(pg)?(host|port|dbname)|service");
+
+    private DatabaseUrl() {}
+
+    static boolean matches(String url) {
+        return SCHEME.matcher(url).lookingAt();
+    }
+
+    /** Returns the URL to open, which may contain a password. A user that is not empty replaces any other. */
+    static String complete(String written, String user, String password, Environment environment) {
+        String url = written.strip();
+        if (url.matches("(?is)(jdbc:)?postgres.*")
+                && !ClassUtils.isPresent("org.postgresql.Driver", DatabaseUrl.class.getClassLoader())) {
+            throw new QuorateSettingsException(
+                    "quorate.url names a PostgreSQL database, but its driver is not on the class path",
+                    "Add the dependency org.postgresql:postgresql.");
+        }
+        Binder binder = Binder.get(environment);
+        String own = first(binder, "hikari.jdbc-url", "url").orElse("").strip();
+        Map<String, String> added = new TreeMap<>();
+        if (!own.isEmpty() && (url.equals(own) || url.startsWith(own + "?") || url.startsWith(own + "&"))) {
+            String further = url.substring(Math.min(url.length(), own.length() + 1));
+            Set<String> names = names(further);
+            url = append(own, further);
+            if (names.stream().noneMatch(ADDRESS.asMatchPredicate()) && !names.contains("socketFactory")) {
+                added.putAll(settings(binder));
+                added.keySet().removeAll(names(url)); // as in JDBC, the URL takes precedence
+            }
+            if (names.contains("user") || names.contains("database-password-file")) {
+                added.remove("password");
+            }
+        }
+        if (!user.isEmpty()) {
+            added.putAll(Map.of("user", user, "password", password));
+        }
+        for (Map.Entry<String, String> each : added.entrySet()) {
+            String value = URLEncoder.encode(each.getValue(), StandardCharsets.UTF_8);
+            url = append(url, each.getKey() + "=" + value.replace("+", "%20"));
+        }
+        return url;
+    }
+
+    /** Returns the properties that the application's pool passes to the driver. */
+    private static Map<String, String> settings(Binder binder) {
+        Map<String, String> all = new TreeMap<>(binder.bind(
+                        "spring.datasource.hikari.data-source-properties", Bindable.mapOf(String.class, String.class))
+                .orElse(Map.of()));
+        first(binder, "tomcat.connection-properties", "dbcp2.connection-properties").stream()
+                .flatMap(list -> Stream.of(list.split(";", -1)))
+                .map(property -> property.split("=", 2))
+                .filter(pair -> pair.length == 2)
+                .forEach(pair -> all.put(pair[0].strip(), pair[1].strip()));
+        // In the URL, a name with a dash would configure the instance.
+        all.keySet().removeIf(ADDRESS.asMatchPredicate().or(name -> !name.matches("[\\w.]+")));
+        all.remove("ApplicationName"); // so that pg_stat_activity tells the store from the pool
+        first(binder, "hikari.username", "username").ifPresent(name -> all.put("user", name));
+        first(binder, "hikari.password", "password").ifPresent(secret -> all.put("password", secret));
+        return all;
+    }
+
+    private static Optional<String> first(Binder binder, String... names) {
+        return Stream.of(names)
+                .map(name ->
+                        binder.bind("spring.datasource." + name, String.class).orElse(""))
+                .filter(value -> !value.isEmpty())
+                .findFirst();
+    }
+
+    private static Set<String> names(String parameters) {
+        return Stream.of(parameters.split("[?&]", -1))
+                .map(parameter -> parameter.split("=", 2)[0])
+                .collect(Collectors.toSet());
+    }
+
+    private static String append(String url, String parameters) {
+        return parameters.isEmpty() ? url : url + (url.contains("?") ? "&" : "?") + parameters;
+    }
+}

@@ -1,0 +1,218 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.Quorate;
+import dev.quorate.log.postgres.TestPostgres;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.locks.Lock;
+import javax.sql.DataSource;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.flyway.FlywayAutoConfiguration;
+import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
+import org.springframework.boot.autoconfigure.jdbc.DataSourceTransactionManagerAutoConfiguration;
+import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Applications on a real PostgreSQL, each with a pool of two connections and autocommit off. */
+@Tag("slow")
+@ExtendWith(OutputCaptureExtension.class)
+class PostgresTest {
+    private static final String IMPORT = "--spring.config.import=optional:quorate:shop";
+    private static final String CONNECTIONS =
+            " FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'quorate'";
+
+    private final TestPostgres.Database database = TestPostgres.shared().createDatabase();
+
+    @TempDir
+    Path migrations;
+
+    /** This bean asks for the store before Spring would otherwise run Flyway. */
+    @ImportAutoConfiguration({
+        QuorateAutoConfiguration.class,
+        QuorateServicesAutoConfiguration.class,
+        QuorateShedLockAutoConfiguration.class,
+        QuorateDiscoveryAutoConfiguration.class,
+        DataSourceAutoConfiguration.class,
+        DataSourceTransactionManagerAutoConfiguration.class,
+        TransactionAutoConfiguration.class,
+        FlywayAutoConfiguration.class
+    })
+    static class Shop {
+        private final Quorate store;
+        private final JdbcTemplate jdbc;
+
+        Shop(Quorate store, DataSource pool) {
+            this.store = store;
+            jdbc = new JdbcTemplate(pool);
+        }
+
+        @Transactional
+        void orderAndFail(Runnable work) {
+            assertThat(TransactionSynchronizationManager.isActualTransactionActive())
+                    .isTrue();
+            jdbc.update("INSERT INTO orders VALUES (1)");
+            store.put("order", "1");
+            work.run();
+            throw new IllegalStateException("rolled back");
+        }
+    }
+
+    private ConfigurableApplicationContext start(String... arguments) {
+        return new SpringApplicationBuilder(Shop.class)
+                .properties(
+                        "spring.main.banner-mode=off",
+                        "spring.datasource.url=jdbc:postgresql://127.0.0.1:" + database.port() + "/" + database.name(),
+                        "spring.datasource.username=" + database.user(),
+                        "spring.datasource.password=" + TestPostgres.PASSWORD,
+                        "spring.datasource.hikari.maximum-pool-size=2",
+                        "spring.datasource.hikari.auto-commit=false",
+                        "spring.flyway.user=" + database.user(),
+                        "spring.flyway.password=" + TestPostgres.PASSWORD,
+                        "spring.flyway.locations=filesystem:" + migrations,
+                        "quorate.url=${spring.datasource.url}",
+                        "quorate.time-limit=2m",
+                        "quorate.ttl=1h",
+                        "quorate.shedlock.enabled=true")
+                .run(arguments);
+    }
+
+    private void addTheShippedFile() throws IOException {
+        Files.writeString(
+                migrations.resolve("V1__quorate.sql"),
+                new ClassPathResource("dev/quorate/log/postgres/schema.sql")
+                        .getContentAsString(StandardCharsets.UTF_8));
+    }
+
+    private static Lock lock(ConfigurableApplicationContext context) {
+        return context.getBean(LockRegistry.class).obtain("order");
+    }
+
+    private static boolean takesTheJob(ConfigurableApplicationContext context) {
+        return context.getBean(LockProvider.class)
+                .lock(new LockConfiguration(Instant.now(), "job", Duration.ofHours(1), Duration.ZERO))
+                .isPresent();
+    }
+
+    @AfterEach
+    void leavesNoConnectionAndLogsNoPassword(CapturedOutput output) {
+        database.await("SELECT count(*) = 0" + CONNECTIONS);
+        assertThat(output.getAll()).doesNotContain(TestPostgres.PASSWORD);
+    }
+
+    @Test
+    void keepsLocksAndWritesOutOfTheTransactionAndThePool() throws Exception {
+        Files.writeString(migrations.resolve("V1__orders.sql"), "CREATE TABLE orders (id int)");
+        try (ConfigurableApplicationContext other = start()) {
+            try (ConfigurableApplicationContext context = start();
+                    Connection taken = context.getBean(DataSource.class).getConnection()) {
+                assertThat(taken.getAutoCommit()).isFalse();
+                // The transaction takes the pool's last connection.
+                assertThatThrownBy(() -> context.getBean(Shop.class).orderAndFail(() -> {
+                            assertThat(lock(context).tryLock()).isTrue();
+                            assertThat(takesTheJob(context)).isTrue();
+                            assertThat(lock(other).tryLock()).isFalse();
+                        }))
+                        .hasMessage("rolled back");
+                assertThat(database.sql("SELECT count(*) FROM orders")).isEqualTo("0");
+                assertThat(other.getBean(Quorate.class).get("order")).isPresent();
+                assertThat(lock(other).tryLock()).isFalse();
+                assertThat(takesTheJob(other)).isFalse();
+            }
+            assertThat(lock(other).tryLock()).as("released at the shutdown").isTrue();
+        }
+    }
+
+    @Test
+    void startsAfterFlywayAsARoleThatCannotCreateTheSchema(CapturedOutput output) throws IOException {
+        String role = TestPostgres.shared().createRole();
+        addTheShippedFile();
+        Files.writeString(migrations.resolve("V2__grants.sql"), """
+                GRANT USAGE ON SCHEMA quorate TO app;
+                GRANT SELECT, INSERT, DELETE ON ALL TABLES IN SCHEMA quorate TO app;
+                """.replace("app", role));
+        String user = "--spring.datasource.username=" + role;
+        assertThatThrownBy(() -> start(user, IMPORT).close()).hasMessageContaining("permission denied");
+        assertThat(output.getAll()).contains("once without the import");
+        try (ConfigurableApplicationContext context = start(user)) {
+            context.getBean(Quorate.class).put("shop/size", "2");
+            assertThat(Objects.requireNonNull(
+                                    context.getBean(HealthIndicator.class).health())
+                            .getStatus())
+                    .isEqualTo(Status.UP);
+            assertThat(context.getBean(QuorateProperties.class).url()).doesNotContain(TestPostgres.PASSWORD);
+        }
+        try (ConfigurableApplicationContext context = start(user, IMPORT)) {
+            assertThat(context.getEnvironment().getProperty("size")).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void importsBeforeFlywayAndKeepsThatInstance() throws Exception {
+        addTheShippedFile();
+        try (ConfigurableApplicationContext context = start(
+                IMPORT,
+                "--spring.application.name=shop",
+                "--quorate.discovery.enabled=true",
+                "--quorate.discovery.host=127.0.0.1",
+                "--quorate.discovery.port=8080",
+                "--quorate.discovery.shutdown-delay=0s")) {
+            assertThat(database.sql("SELECT success FROM flyway_schema_history"))
+                    .isEqualTo("t");
+            assertThat(Integer.parseInt(database.sql("SELECT count(*)" + CONNECTIONS)))
+                    .isBetween(1, 4);
+            try (Quorate other = Quorate.open(database.url())) {
+                other.put("shop/size", "3");
+            }
+            Conditions.await(() -> Objects.equals(context.getEnvironment().getProperty("size"), "3"));
+            Conditions.await(() ->
+                    context.getBean(DiscoveryClient.class).getInstances("shop").size() == 1);
+        }
+    }
+
+    @Test
+    void passesAnyPasswordAndTheDriverProperties(CapturedOutput output) {
+        String role = TestPostgres.shared().createRole();
+        String password = TestPostgres.PASSWORD + " +%&@?a-b=ü";
+        database.as("postgres")
+                .sql("ALTER ROLE " + role + " PASSWORD '" + password + "'; GRANT " + database.user() + " TO " + role);
+        String user = "--spring.datasource.username=" + role;
+        assertThatThrownBy(() -> start(user).close()).hasStackTraceContaining("password authentication failed");
+        assertThat(output.getAll()).contains("password authentication failed");
+        start(
+                        user,
+                        "--spring.datasource.password=" + password,
+                        "--spring.datasource.hikari.data-source-properties.options=-c role=" + database.user(),
+                        "--quorate.url=${spring.datasource.url}?database-schema=locks")
+                .close();
+        assertThat(database.sql("SELECT nspowner::regrole FROM pg_namespace WHERE nspname = 'locks'"))
+                .isEqualTo(database.user());
+    }
+}
