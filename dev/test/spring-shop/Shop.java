@@ -1,19 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package example;
 
-import org.springframework.boot.ApplicationRunner;
 import dev.quorate.Quorate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.Executors;
+import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.LockProviderToUse;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import net.javacrumbs.shedlock.support.KeepAliveLockProvider;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
@@ -46,6 +48,18 @@ public class Shop {
     @Bean
     LockProvider keptAlive(ExtensibleLockProvider provider) {
         return new KeepAliveLockProvider(provider, Executors.newSingleThreadScheduledExecutor());
+    }
+
+    /** Keeps both connections of the pool, if there is one, because the store must need neither. */
+    @Bean
+    ApplicationRunner exhaustPool(ObjectProvider<DataSource> pools) {
+        return arguments -> {
+            for (DataSource pool : pools) {
+                if (pool.getConnection().getAutoCommit() || pool.getConnection().getAutoCommit()) {
+                    throw new IllegalStateException("autocommit is on");
+                }
+            }
+        };
     }
 
     /** Takes long enough for a request to arrive if the instance were offered meanwhile. */
