@@ -29,6 +29,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: micromamba create -q -y -p /opt/s3 -c conda-forge seaweedfs=4.09 age=1.3.1
       - run: micromamba create -q -y -p /opt/jdk-25 -c conda-forge openjdk=25
+      - run: micromamba create -q -y -p /opt/helm -c conda-forge kubernetes-helm && echo /opt/helm/bin >> "$GITHUB_PATH"
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/cache/restore@v4
         id: cache
@@ -38,7 +39,7 @@ jobs:
           restore-keys: nightly-
       - run: dev/install-etcd 3.7.5 3.6.16 3.5.35
         id: etcd
-      - run: dev/test/nightly --time 5h
+      - run: eval "$(dev/install-postgres)" && dev/test/nightly --time 5h
       - uses: actions/cache/save@v4 # also after a failed suite
         if: ${{ !cancelled() && steps.etcd.outcome == 'success' && steps.cache.outputs.cache-hit != 'true' }}
         with:

@@ -52,6 +52,19 @@ backups:
     # How often the leader archives the writes since the last backup. 0 turns the log archive off.
     logInterval: 5s
 
+# The stateless mode: a Deployment whose log is in PostgreSQL. It excludes members, pods, storage, backups, peerTls, snapshot and generation.
+database:
+  # Such as postgres://app@db.example.com/app, without the password.
+  url: ""
+  # A Secret with the password. A new password needs no restart.
+  passwordSecret: ""
+  # Its key. Empty for "password".
+  passwordKey: ""
+  # A Secret with ca.crt, for the URL's parameters sslmode=verify-full&sslrootcert=/database/ca/ca.crt.
+  caSecret: ""
+  # The number of pods, 2 by default. A store has up to 20 instances, and a rolling update adds one.
+  # instances: 2
+
 # The heap is sized by the memory limit, so that limit is required.
 resources:
   requests: {cpu: 250m, memory: 1Gi}

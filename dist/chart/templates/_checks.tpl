@@ -4,6 +4,7 @@
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,51}$" $name) }}
   {{- fail (printf "the name %s must begin with a letter, and have no dot and at most 52 characters; choose another release name" $name) }}
 {{- end }}
+{{- include "quorate.checkDatabase" . }}
 {{- $quotas := list }}
 {{- range .Values.prefixQuotas }}
   {{- $rule := slice (regexSplit " +" . -1) 0 3 | join " " }}
@@ -17,11 +18,11 @@
 {{- range $flag, $value := .Values.settings }}
   {{- if not (regexMatch "^[a-z][a-z0-9-]*$" $flag) }}
     {{- fail (printf "settings.%s is not the name of a flag; write it as in quota-backend-bytes" $flag) }}
-  {{- else if regexMatch "^(name|data-dir|wal-dir|config-file|prefix-quota-file|autopilot|cert-file|key-file|auto-tls|peer-(auto-tls|client-cert-auth|.*-file)|(initial-(cluster|advertise|snapshot)|listen|advertise|discovery|backup).*)$" $flag }}
+  {{- else if regexMatch "^(name|data-dir|wal-dir|config-file|database-(url|password-file)|prefix-quota-file|autopilot|cert-file|key-file|auto-tls|peer-(auto-tls|client-cert-auth|.*-file)|(initial-(cluster|advertise|snapshot)|listen|advertise|discovery|backup).*)$" $flag }}
     {{- fail (printf "settings.%s conflicts with the flags that the chart sets; remove it, and see the chart's values" $flag) }}
   {{- else if eq $flag "force-new-cluster" }}
     {{- fail "settings.force-new-cluster would apply to every member; run quoratectl recover in one pod instead" }}
-  {{- else if or (and (eq $flag "unsafe-no-fsync") (ne (toString $value) "false")) (and (eq $flag "storage") (eq (toString $value) "memory")) }}
+  {{- else if or (and (eq $flag "unsafe-no-fsync") (ne (toString $value) "false")) (and (eq $flag "storage") (eq (toString $value) "memory") (not ($.Values.database).url)) }}
     {{- fail (printf "settings.%s=%v can lose acknowledged writes; remove it" $flag $value) }}
   {{- else if and (has $flag (list "client-cert-auth" "trusted-ca-file")) (not $.Values.clientTls.existingSecret) }}
     {{- fail (printf "settings.%s has no effect without TLS; set clientTls.existingSecret" $flag) }}
@@ -65,6 +66,63 @@
 {{- end }}
 {{- end }}
 
+{{/* Rejects the values of the other mode, and a change of the mode. No message repeats the URL. */}}
+{{- define "quorate.checkDatabase" }}
+{{- $name := include "quorate.name" . }}
+{{- $database := default dict .Values.database }}
+{{- $was := lookup "apps/v1" "Deployment" .Release.Namespace $name | dig "metadata" "annotations" dict }}
+{{- if not $database.url }}
+  {{- range $key, $value := $database }}
+    {{- if $value }}{{ fail (printf "database.%s has no effect without a database; set database.url" $key) }}{{ end }}
+  {{- end }}
+  {{- range $flag, $_ := .Values.settings }}
+    {{- if hasPrefix "database-" $flag }}{{ fail (printf "settings.%s needs the stateless mode; set database.url" $flag) }}{{ end }}
+  {{- end }}
+  {{- if hasKey $was "quorate/database" }}
+    {{- fail "this upgrade would drop database.url, and start an empty cluster; add --reset-then-reuse-values, or install another release from a snapshot" }}
+  {{- end }}
+{{- else if not (regexMatch `^(postgres|(jdbc:)?postgresql)://\S+$` $database.url) }}
+  {{- fail "database.url must have the form postgres://USER@HOST/DATABASE, or be a JDBC URL of PostgreSQL" }}
+{{- else if regexMatch `(?i)://[^/@]*:[^?]*@|password=` $database.url }}
+  {{- fail "database.url has a password, which the pods' arguments would show; set database.passwordSecret instead" }}
+{{- else if and $database.passwordKey (not $database.passwordSecret) }}
+  {{- fail "database.passwordKey has no effect without a Secret; set database.passwordSecret" }}
+{{- else if and $database.caSecret (not (and (contains "sslrootcert=/database/ca/ca.crt" $database.url) (contains "sslmode=verify-" $database.url))) }}
+  {{- fail "database.caSecret has no effect yet; add the parameters sslmode=verify-full&sslrootcert=/database/ca/ca.crt to database.url" }}
+{{- else if lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+  {{- fail "this release keeps its keys on volumes, and database.url would not move them; import a snapshot into the database, and install another release" }}
+{{- else }}
+  {{- include "quorate.checkSecretsKept" (list . "deployment" $was) }}
+  {{- /* A template cannot read values.yaml, so these are its defaults. */}}
+  {{- $v := .Values }}
+  {{- if or (ne (int $v.members) 3) $v.pods }}
+    {{- fail "members and pods do not apply with database.url; set database.instances" }}
+  {{- else if or (ne $v.storage.size "8Gi") $v.storage.storageClass }}
+    {{- fail "storage does not apply with database.url, because the pods have no persistent volumes; remove it" }}
+  {{- else if or (ne $v.backups.interval "6h") (ne (int $v.backups.retention) 6) (ne $v.backups.size "16Gi") $v.backups.storageClass ($v.backups.bucket).url }}
+    {{- fail "backups does not apply with database.url; remove it, and back up the database" }}
+  {{- else if $v.peerTls.existingSecret }}
+    {{- fail "peerTls does not apply with database.url, because instances have no peers; remove it" }}
+  {{- else if or $v.snapshot (ne (int $v.generation) 1) }}
+    {{- fail "snapshot and generation do not apply with database.url; before you install, run: quoratectl snapshot restore FILE --database-url URL" }}
+  {{- end }}
+  {{- range $flag, $_ := $v.settings }}
+    {{- if regexMatch "^((peer|raft|autopilot|snapshot|initial|bootstrap)-.*|heartbeat-interval|election-timeout|pre-vote|force-new-cluster|strict-reconfig-check|socket-reuse-address|max-(wals|snapshots|learners)|(corrupt|downgrade)-check-time)$" $flag }}
+      {{- fail (printf "settings.%s does not apply with database.url, because instances do not run Raft; remove it" $flag) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Takes the root context, the kind of the running workload, and its annotations. */}}
+{{- define "quorate.checkSecretsKept" }}
+{{- range list "clientTls" "rootPassword" }}
+  {{- if and (hasKey (last $) (print "quorate/" .)) (not (get (first $).Values .).existingSecret) }}
+    {{- fail (printf "this upgrade would drop %s.existingSecret; add --reset-then-reuse-values, or to drop it on purpose, first run: kubectl annotate %s %s quorate/%s-" . (index $ 1) (include "quorate.name" (first $)) .) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{/* Rejects changes that the running cluster cannot follow. Without access to the cluster, lookup finds nothing. */}}
 {{- define "quorate.checkUpgrade" }}
 {{- $name := include "quorate.name" . }}
@@ -73,11 +131,7 @@
   {{- if not (hasKey $was "quorate/members") }}
     {{- fail (printf "the StatefulSet %s was not made by this chart; install into another namespace, and start from a snapshot" $name) }}
   {{- end }}
-  {{- range list "clientTls" "rootPassword" }}
-    {{- if and (hasKey $was (print "quorate/" .)) (not (get $.Values .).existingSecret) }}
-      {{- fail (printf "this upgrade would drop %s.existingSecret; add --reset-then-reuse-values, or to drop it on purpose, first run: kubectl annotate statefulset %s quorate/%s-" . $name .) }}
-    {{- end }}
-  {{- end }}
+  {{- include "quorate.checkSecretsKept" (list $ "statefulset" $was) }}
   {{- range $key, $annotation := dict "url" "quorate/bucket" "keySecret" "quorate/bucket-key" }}
     {{- if and (hasKey $was $annotation) (not (get (default dict $.Values.backups.bucket) $key)) }}
       {{- fail (printf "this upgrade would drop backups.bucket.%s; add --reset-then-reuse-values, or to drop it on purpose, first run: kubectl annotate statefulset %s %s-" $key $name $annotation) }}

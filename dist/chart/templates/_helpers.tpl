@@ -8,6 +8,11 @@
 {{ include "quorate.name" . }}-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
+{{/* The role of the headless Service, and the suffix of its name. */}}
+{{- define "quorate.headless" -}}
+{{ if (.Values.database).url }}metrics{{ else }}peers{{ end }}
+{{- end }}
+
 {{- define "quorate.selector" -}}
 app.kubernetes.io/name: quorate
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -79,7 +84,7 @@ storageClassName: {{ quote . }}
 
 {{/* Changes with every upgrade that may restart the pods. */}}
 {{- define "quorate.podChecksum" -}}
-{{- $values := omit .Values "pods" "storage" "serviceMonitor" "global" "enabled" "prefixQuotas" }}
+{{- $values := omit .Values "pods" "storage" "serviceMonitor" "global" "enabled" "prefixQuotas" "database" }}
 {{- if .Values.prefixQuotas }}{{ $_ := set $values "prefixQuotas" true }}{{ end -}}
 {{ list .Chart.Version .Chart.AppVersion $values | toJson | sha256sum }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{- if .Values.serviceMonitor.enabled }}
-{{- $own := printf "{namespace=%q,job=\"%s-peers\"}" .Release.Namespace (include "quorate.name" .) }}
+{{- $own := printf "{namespace=%q,job=\"%s-%s\"}" .Release.Namespace (include "quorate.name" .) (include "quorate.headless" .) }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
@@ -9,7 +9,7 @@ spec:
   selector:
     matchLabels:
       {{- include "quorate.selector" . | nindent 6 }}
-      app.kubernetes.io/component: peers
+      app.kubernetes.io/component: {{ include "quorate.headless" . }}
   endpoints:
     - port: metrics
 ---
@@ -32,7 +32,13 @@ spec:
           for: 1m
           labels: {severity: warning}
           annotations: {summary: "{{ `{{ $labels.pod }} has the problem {{ $labels.code }}` }}. Run quoratectl doctor."}
-        {{- if .Values.backups.enabled }}
+        {{- if (.Values.database).url }}
+        - alert: QuorateDatabaseProblem
+          expr: quorate_problem{{ trimSuffix "}" $own }},code=~"database.(unavailable|unusable|loss|differs)"} == 1
+          for: 1m
+          labels: {severity: critical}
+          annotations: {summary: "{{ `{{ $labels.pod }} has the problem {{ $labels.code }}` }}. Run quoratectl doctor."}
+        {{- else if .Values.backups.enabled }}
         - alert: QuorateNoBackups
           expr: absent(quorate_backup_overdue{{ $own }})
           for: 10m

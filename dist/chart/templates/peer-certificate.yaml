@@ -1,4 +1,4 @@
-{{- if not .Values.peerTls.existingSecret }}
+{{- if not (or .Values.peerTls.existingSecret (.Values.database).url) }}
 {{- $name := printf "%s-peers" (include "quorate.name" .) }}
 apiVersion: v1
 kind: Secret

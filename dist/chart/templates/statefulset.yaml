@@ -1,4 +1,5 @@
 {{- include "quorate.checkValues" . }}
+{{- if not (.Values.database).url }}
 {{- include "quorate.checkUpgrade" . }}
 {{- $name := include "quorate.name" . }}
 {{- $domain := include "quorate.domain" . }}
@@ -24,11 +25,7 @@ metadata:
     quorate/domain: {{ $domain }}
     quorate/claims: {{ include "quorate.claims" . | quote }}
     quorate/pod-checksum: {{ include "quorate.podChecksum" . | quote }}
-    {{- range list "clientTls" "rootPassword" }}
-    {{- if (get $.Values .).existingSecret }}
-    quorate/{{ . }}: "true"
-    {{- end }}
-    {{- end }}
+    {{- include "quorate.secretAnnotations" . }}
     {{- if $bucketUrl }}
     quorate/bucket: "true"
     {{- end }}
@@ -39,68 +36,7 @@ spec:
   serviceName: {{ $name }}-peers
   replicas: {{ default .Values.members .Values.pods }}
   podManagementPolicy: Parallel # no member of a new cluster is ready before all have started
-  selector:
-    matchLabels:
-      {{- include "quorate.selector" . | nindent 6 }}
-  template:
-    metadata:
-      labels:
-        {{- include "quorate.selector" . | nindent 8 }}
-        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
-      {{- with .Values.podAnnotations }}
-      annotations: {{ toJson . }}
-      {{- end }}
-    spec:
-      {{- with include "quorate.serviceAccountName" . }}
-      serviceAccountName: {{ quote . }}
-      {{- end }}
-      automountServiceAccountToken: false # a platform that grants a role mounts a token of its own
-      enableServiceLinks: false # their environment variables would look like settings
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ quote . }}
-        {{- end }}
-      {{- end }}
-      securityContext:
-        {{- with .Values.podSecurityContext }}
-        {{- toYaml . | nindent 8 }}
-        {{- else }}
-        runAsNonRoot: true
-        runAsUser: 2379
-        runAsGroup: 2379
-        fsGroup: 2379
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
-        {{- end }}
-      {{- with .Values.placement }}
-      {{- range $key, $value := pick . "nodeSelector" "tolerations" "priorityClassName" }}
-      {{- if $value }}
-      {{ $key }}: {{ toJson $value }}
-      {{- end }}
-      {{- end }}
-      {{- $own := dict "matchLabels" (include "quorate.selector" $ | fromYaml) | toJson }}
-      {{- if eq (toString .zoneSpread) "required" }}
-      topologySpreadConstraints: # with fewer than three zones, one of them would hold the quorum
-        - {topologyKey: topology.kubernetes.io/zone, maxSkew: 1, minDomains: 3, whenUnsatisfiable: DoNotSchedule, labelSelector: {{ $own }}}
-      {{- end }}
-      affinity:
-        {{- with .nodeAffinity }}
-        nodeAffinity: {{ toJson . }}
-        {{- end }}
-        podAntiAffinity:
-          {{- if eq .spread "required" }}
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - {topologyKey: kubernetes.io/hostname, labelSelector: {{ $own }}}
-          {{- end }}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - {weight: 100, podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {{ $own }}}}
-            - {weight: 50, podAffinityTerm: {topologyKey: topology.kubernetes.io/zone, labelSelector: {{ $own }}}}
-      {{- end }}
-      containers:
-        - name: quorate
-          image: {{ printf "%s:%s" .Values.image.repository (default .Chart.AppVersion .Values.image.tag) | quote }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+  {{- include "quorate.pod" . }}
           command: [/chart/start]
           args:
             - --autopilot
@@ -148,9 +84,7 @@ spec:
             {{- with default (empty $timelines | ternary $bucketUrl (print $bucketUrl "#timelines=" $timelines)) .Values.snapshot }}
             - {{ printf "--initial-snapshot=%s" (eq . "upload" | ternary (printf "/var/lib/quorate/upload-%d.db" $generation) .) | quote }}
             {{- end }}
-            {{- range $flag, $value := .Values.settings }}
-            - {{ printf "--%s=%s" $flag (kindIs "string" $value | ternary $value (toJson $value)) | replace "$" "$$" | quote }}
-            {{- end }}
+            {{- include "quorate.settings" . }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             # For the scripts in /chart.
@@ -175,15 +109,7 @@ spec:
             {{- end }}
             # For quoratectl and etcdctl.
             - {name: ETCDCTL_ENDPOINTS, value: "{{ $scheme }}://$(POD_NAME).{{ $domain }}:2379"}
-            {{- if $tls.client }}
-            - {name: ETCDCTL_CACERT, value: /tls/client/ca.crt}
-            - {name: ETCDCTL_CERT, value: /tls/client/tls.crt}
-            - {name: ETCDCTL_KEY, value: /tls/client/tls.key}
-            {{- end }}
-            {{- with .Values.rootPassword.existingSecret }}
-            - {name: ETCDCTL_USER, value: root}
-            - {name: ETCDCTL_PASSWORD, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: {{ quote $.Values.rootPassword.key }}}}}
-            {{- end }}
+            {{- include "quorate.credentials" . }}
           ports:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
@@ -202,13 +128,7 @@ spec:
             httpGet: {port: metrics, path: "/readyz{{ if .Values.rootPassword.existingSecret }}?include=authentication{{ end }}"}
             periodSeconds: 2
             timeoutSeconds: 15
-          lifecycle:
-            preStop: {exec: {command: [sleep, "2"]}} # until the Service sends no new connections to this pod
-          resources: {{ toJson .Values.resources }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+          {{- include "quorate.container" . }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/quorate}
             {{- if $hasBackupVolumes }}
@@ -256,3 +176,4 @@ spec:
       spec:
         {{- include "quorate.claim" .Values.backups | nindent 8 }}
     {{- end }}
+{{- end }}
