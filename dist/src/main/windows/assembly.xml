@@ -11,6 +11,7 @@
     <file><source>src/main/windows/find-java.cmd</source><outputDirectory>lib</outputDirectory><lineEnding>crlf</lineEnding></file>
     <file><source>src/main/packages/COPYRIGHTS.txt</source><outputDirectory>licenses</outputDirectory></file>
     <file><source>../addons/shaded/src/main/resources/META-INF/netty-NOTICE</source><outputDirectory>licenses</outputDirectory></file>
+    <file><source>../log-postgres/src/main/resources/dev/quorate/log/postgres/schema.sql</source><outputDirectory>sql</outputDirectory><destName>postgresql.sql</destName></file>
   </files>
   <fileSets>
     <fileSet><directory>${project.build.directory}/windows</directory><outputDirectory>.</outputDirectory></fileSet>

@@ -9,6 +9,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
@@ -19,8 +22,33 @@ import org.postgresql.Driver;
 interface Connector {
     Connection open() throws SQLException;
 
+    /** Returns one connector for each host, which tries that host first. */
+    default List<Connector> rotations() {
+        return List.of(this);
+    }
+
+    /** The hosts of a URL. */
+    record Hosts(List<Connector> rotations) implements Connector {
+        @Override
+        public Connection open() throws SQLException {
+            return rotations.get(0).open();
+        }
+    }
+
     /** Returns a connector whose failures do not contain the password. */
     static Connector of(String address, Properties settings, @Nullable Path passwordFile) {
+        String[] parts = address.split("/", -1); // jdbc:postgresql://HOSTS/DATABASE
+        List<String> hosts = Arrays.asList(parts[2].split(",", -1));
+        List<Connector> rotations = new ArrayList<>();
+        while (rotations.size() < hosts.size()) {
+            parts[2] = String.join(",", hosts);
+            rotations.add(inOrder(String.join("/", parts), settings, passwordFile));
+            Collections.rotate(hosts, -1);
+        }
+        return new Hosts(rotations);
+    }
+
+    private static Connector inOrder(String address, Properties settings, @Nullable Path passwordFile) {
         return () -> {
             Properties properties = (Properties) settings.clone();
             if (passwordFile != null) {

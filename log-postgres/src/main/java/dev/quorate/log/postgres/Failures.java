@@ -19,7 +19,8 @@ final class Failures {
     static final String SCRIPT = "dev/quorate/log/postgres/schema.sql";
     static final String RESTORE =
             "if a restore is running, wait for its end. Otherwise keep running instances up, save their data with \"quoratectl snapshot save\", and restore the whole schema from a backup. For a new store, choose an unused schema";
-    static final String STANDBY = "check the database's synchronous standby and its disk";
+    static final String STANDBY =
+            "check the database's synchronous standby and its disk. If that standby was promoted, stop the former primary, or let the URL lead only to the new one";
     static final String PRIMARY = "let the URL lead to the writable primary, or list all servers in it";
     static final String REACH = "check that the database is running, and that its host and port are reachable";
     static final String SUPPORTED = "use PostgreSQL 14 or later";
@@ -51,7 +52,8 @@ final class Failures {
             new Rule(
                     "42501",
                     Kind.REJECTED,
-                    "grant the role CONNECT and CREATE on the database. Or let an administrator run " + SCRIPT
+                    "grant the role CONNECT and CREATE on the database. Or let an administrator run sql/postgresql.sql from Quorate's package, or "
+                            + SCRIPT
                             + " from the jar quorate-log-postgres, and grant USAGE on the schema, SELECT, INSERT and DELETE on its tables, and EXECUTE on its routines"),
             new Rule("QS001|3F000|42P01|42P10|42703|42883", Kind.UNUSABLE, RESTORE),
             new Rule(
@@ -59,8 +61,12 @@ final class Failures {
                     Kind.UNUSABLE,
                     "let the URL lead to the former store again, or restart this instance to use the new one"),
             new Rule("QS003", Kind.UNUSABLE, "upgrade Quorate on this instance"),
+            new Rule(
+                    "QS004",
+                    Kind.UNUSABLE,
+                    "stop that server, and let the URL lead to the current primary; start no instance until then. If you have restored it on purpose, save the later writes with \"quoratectl snapshot save\", and restart all instances"),
             new Rule("QW001", Kind.UNAVAILABLE, STANDBY),
-            new Rule("QW002|40", Kind.UNAVAILABLE, "none is needed, because the call is retried"),
+            new Rule("QW002|40", Kind.UNAVAILABLE, "a retry is enough, which an instance makes by itself"),
             new Rule("55P03", Kind.UNAVAILABLE, "end the transaction that holds the lock"),
             new Rule(
                     "53300",

@@ -23,6 +23,7 @@ final class PostgresLog implements SharedLog {
             1, body -> Lane.thread("timer", body), new ThreadPoolExecutor.DiscardPolicy());
     private final int client = new SecureRandom().nextInt();
     private final Schema schema;
+    private final Primaries primaries;
     private final boolean notifies;
     private final int timeoutMillis;
     private final Lane appends;
@@ -36,10 +37,11 @@ final class PostgresLog implements SharedLog {
         this.schema = schema;
         this.notifies = notifies;
         this.timeoutMillis = timeoutMillis;
-        appends = new Lane("append", connector, timeoutMillis);
-        reads = new Lane("read", connector, timeoutMillis);
-        chores = new Lane("chores", connector, timeoutMillis);
-        listener = new Lane("listen", connector, timeoutMillis);
+        primaries = new Primaries(connector, schema);
+        appends = new Lane("append", primaries, timeoutMillis);
+        reads = new Lane("read", primaries, timeoutMillis);
+        chores = new Lane("chores", primaries, timeoutMillis);
+        listener = new Lane("listen", primaries, timeoutMillis);
         int tick = timeoutMillis / Lane.TICKS_PER_TIMEOUT;
         timer.scheduleWithFixedDelay(() -> lanes().forEach(Lane::tick), tick, tick, TimeUnit.MILLISECONDS);
     }
@@ -49,10 +51,24 @@ final class PostgresLog implements SharedLog {
     }
 
     private <T> CompletableFuture<T> call(Lane lane, String sql, Session.Reader<T> reader, Object... arguments) {
+        return submit(lane, session -> session.query(schema.qualify(sql), reader, arguments));
+    }
+
+    private <T> CompletableFuture<T> submit(Lane lane, Lane.Work<T> work) {
+        int turn = primaries.turn();
         return lane.submit(session -> {
             try {
-                return session.query(schema.qualify(sql), reader, arguments);
+                T result = work.run(session);
+                if (result instanceof Tail tail) {
+                    primaries.check(session, tail.server().identity(), tail.appended() != 0);
+                } else if (result instanceof Catalog catalog) {
+                    primaries.check(session, catalog.server().identity(), false);
+                }
+                return result;
             } catch (SQLException e) {
+                if (primaries.movesOn(e, session, turn)) {
+                    reconnect();
+                }
                 throw schema.explain(e, session);
             }
         });
@@ -60,7 +76,7 @@ final class PostgresLog implements SharedLog {
 
     @Override
     public CompletableFuture<Long> open() {
-        return chores.submit(schema::open).thenApply(id -> {
+        return submit(chores, schema::open).thenApply(id -> {
             storeId = id;
             hints = notifies ? new Hints(id, chores, listener, timer, timeoutMillis / 2) : null;
             return id;
@@ -187,6 +203,28 @@ final class PostgresLog implements SharedLog {
         Position at = snapshot.position();
         Object[] all = {storeId, identity, at.row(), at.link(), snapshot.id(), snapshot.parts(), snapshot.manifest()};
         return call(chores, "CALL \"quorate\".publish_v1(?, ?, ?, ?, ?, ?, ?)", result -> result.getBoolean(1), all);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> restore(String identity, StoredSnapshot snapshot) {
+        Session.Reader<Boolean> reader = result -> {
+            rejectWarnings(result);
+            return result.getBoolean(1);
+        };
+        Object[] all = {
+            storeId, identity, snapshot.position().link(), snapshot.id(), snapshot.parts(), snapshot.manifest()
+        };
+        return call(chores, "CALL \"quorate\".restore_v1(?, ?, ?, ?, ?, ?)", reader, all);
+    }
+
+    @Override
+    public CompletableFuture<Condition> inspect() {
+        String sql = """
+                SELECT (SELECT sum(pg_total_relation_size('"quorate".' || name))
+                        FROM unnest(ARRAY['store', 'log', 'durable', 'snapshot', 'part']) name),
+                  current_setting('fsync')::boolean, current_setting('synchronous_standby_names') <> ''
+                FROM "quorate".state_v1(?)""";
+        return call(chores, sql, row -> new Condition(row.getLong(1), row.getBoolean(2), row.getBoolean(3)), storeId);
     }
 
     @Override

@@ -232,6 +232,29 @@ BEGIN
   COMMIT;
 END $$;
 
+-- Replaces the origin of an unwritten log by a row with a snapshot. As in an append, a second commit makes that durable.
+CREATE PROCEDURE "quorate".restore_v1(store_id bigint, expected text,
+  at_link bytea, snapshot_id bigint, part_count int, content bytea, INOUT restored boolean = NULL)
+LANGUAGE plpgsql AS $$
+DECLARE state record;
+BEGIN
+  COMMIT; SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+  state := "quorate".lock_v1(store_id);
+  restored := state.identity = expected AND CASE state.last
+    WHEN 0 THEN "quorate".complete_v1(0, '', snapshot_id, part_count) WHEN 1 THEN state.last_link = at_link ELSE false END;
+  IF restored AND state.last = 0 THEN
+    INSERT INTO "quorate".log VALUES (1, at_link, '');
+    INSERT INTO "quorate".snapshot VALUES (1, at_link, snapshot_id, part_count, content);
+    DELETE FROM "quorate".log WHERE n = 0;
+  END IF;
+  COMMIT AND CHAIN;
+  IF restored THEN
+    PERFORM "quorate".configure_v1(true);
+    DELETE FROM "quorate".durable WHERE n = 1; -- a repeated call waits for the standby only if it writes
+    INSERT INTO "quorate".durable VALUES (1) ON CONFLICT (n) DO NOTHING;
+  END IF;
+END $$;
+
 CREATE PROCEDURE "quorate".prune_v1(store_id bigint, expected text, kept_row bigint, INOUT result text = NULL)
 LANGUAGE plpgsql AS $$
 DECLARE state record; kept record; first_row bigint; first_mark bigint; wanted bigint; reached bigint; deleted int;

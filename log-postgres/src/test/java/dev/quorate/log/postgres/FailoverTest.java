@@ -111,6 +111,47 @@ class FailoverTest {
     }
 
     @Test
+    void leavesADeposedPrimaryAndDoesNotReturnAfterItsRestart() {
+        try (TestPostgres standby = server.standby(true)) {
+            String url = database.at(standby.port()).url().replace("@", "@127.0.0.1:" + server.port() + ",")
+                    + "?hostRecheckSeconds=0";
+            SharedLog log = clients.open(PostgresDatabase.of(url).connect(3000));
+            await(append(log));
+            assertThat(await(log.inspect()).synchronousStandby()).isTrue();
+
+            standby.promote();
+            failure(Kind.UNAVAILABLE, append(log));
+            assertThat(failure(Kind.UNAVAILABLE, append(log))).contains("promoted");
+            assertThat(await(append(log)).appended()).isEqualTo(2);
+            String promoted = identity(log);
+            SharedLog starting = clients.of(url);
+            failure(Kind.UNAVAILABLE, starting.open());
+            assertThat(identity(clients.open(starting))).isEqualTo(promoted);
+
+            server.crash();
+            SharedLog later = clients.open(clients.of(url));
+            await(append(later));
+            server.start();
+            later.reconnect();
+            assertThat(failure(Kind.UNUSABLE, later.read(FIRST)))
+                    .contains("timeline 1", "timeline 2", "restored it on purpose");
+            assertThat(identity(later)).isEqualTo(promoted);
+
+            standby.stop();
+            later.reconnect();
+            failure(Kind.UNUSABLE, later.catalog());
+            failure(Kind.UNUSABLE, later.append(promoted, FIRST, DATA, false));
+        }
+    }
+
+    @Test
+    void worksOnAServerThatHidesItsTimeline() {
+        database.as("postgres").sql("REVOKE EXECUTE ON FUNCTION pg_control_system FROM PUBLIC");
+
+        assertThat(await(append(clients.open(database))).appended()).isEqualTo(1);
+    }
+
+    @Test
     void rejectsAStandbyAndSeesTheLossAfterItsPromotion() {
         PGSimpleDataSource source = new PGSimpleDataSource();
         source.setUrl(database.jdbcUrl());

@@ -124,6 +124,27 @@ public interface SharedLog extends AutoCloseable {
      */
     CompletableFuture<Boolean> publish(String identity, StoredSnapshot snapshot);
 
+    /**
+     * Lets a store that was never written begin with a snapshot: an empty row 1 with the snapshot's link replaces the
+     * origin, and the snapshot is published there. That is atomic with these checks: the server has this identity, the
+     * log has only its origin, and all parts exist. The result is as durable as an append. If the log ends at the
+     * snapshot's position already, the call only makes that row durable.
+     *
+     * @return false if a check has failed
+     */
+    CompletableFuture<Boolean> restore(String identity, StoredSnapshot snapshot);
+
+    /**
+     * Facts about the database, for operators.
+     *
+     * @param sizeBytes of the store's tables, with their indexes and dead rows
+     * @param fsync whether commits are flushed to the disk
+     * @param synchronousStandby whether commits wait for a standby
+     */
+    record Condition(long sizeBytes, boolean fsync, boolean synchronousStandby) {}
+
+    CompletableFuture<Condition> inspect();
+
     /** The result of {@link #prune}. */
     enum Pruned {
         ALL,

@@ -224,6 +224,28 @@ public final class FakeDatabase implements LogDatabase {
         return true;
     }
 
+    public synchronized boolean beginWith(String expected, StoredSnapshot snapshot) {
+        if (!identity.equals(expected)) {
+            return false;
+        }
+        if (tables.rows.lastKey() == 0
+                && tables.isComplete(
+                        new StoredSnapshot(snapshot.id(), Position.ORIGIN, snapshot.parts(), Bytes.EMPTY))) {
+            tables.rows.clear();
+            tables.rows.put(1L, new Row(snapshot.position(), Bytes.EMPTY));
+            tables.snapshots.put(1L, snapshot);
+            markDurable(1);
+        }
+        return tables.rows.lastKey() == 1 && tables.has(snapshot.position());
+    }
+
+    public synchronized SharedLog.Condition inspect() {
+        long bytes = tables.rows.values().stream()
+                .mapToLong(row -> row.data().length())
+                .sum();
+        return new SharedLog.Condition(bytes, true, false);
+    }
+
     public synchronized Pruned prune(String expected, long keptRow) {
         requireIdentity(expected);
         List<StoredSnapshot> kept =
@@ -332,6 +354,16 @@ public final class FakeDatabase implements LogDatabase {
         @Override
         public CompletableFuture<Pruned> prune(String expected, long keptRow) {
             return call(() -> FakeDatabase.this.prune(expected, keptRow));
+        }
+
+        @Override
+        public CompletableFuture<Boolean> restore(String expected, StoredSnapshot snapshot) {
+            return call(() -> beginWith(expected, snapshot));
+        }
+
+        @Override
+        public CompletableFuture<Condition> inspect() {
+            return call(FakeDatabase.this::inspect);
         }
 
         @Override

@@ -292,6 +292,16 @@ final class SharedConnection implements SharedLog {
     }
 
     @Override
+    public CompletableFuture<Boolean> restore(String identity, StoredSnapshot snapshot) {
+        return change(server -> server.beginWith(identity, snapshot));
+    }
+
+    @Override
+    public CompletableFuture<Condition> inspect() {
+        return call(Lane.CHORES, FakeDatabase::inspect);
+    }
+
+    @Override
     public void reconnect() {
         routes.clear();
     }

@@ -41,7 +41,12 @@ class PostgresStartupIT {
                 "password authentication failed",
                 "check the user and the password");
         refuses(database, database.url() + "x", "", "x\" does not exist", "create that database");
-        refuses(database, database.as(TestPostgres.shared().createRole()).jdbcUrl(), "", "permission denied", ".sql");
+        refuses(
+                database,
+                database.as(TestPostgres.shared().createRole()).jdbcUrl(),
+                "",
+                "permission denied",
+                "sql/postgresql.sql from Quorate's package, or dev/quorate/log/postgres/schema.sql");
     }
 
     @Test

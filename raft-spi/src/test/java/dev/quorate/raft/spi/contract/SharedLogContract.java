@@ -303,6 +303,50 @@ public abstract class SharedLogContract {
         failure(kind, log.part(1, 0));
         failure(kind, log.publish(identity, new StoredSnapshot(1, Position.ORIGIN, 0, DATA)));
         failure(kind, log.prune(identity, 1));
+        failure(kind, log.restore(identity, new StoredSnapshot(1, Position.ORIGIN.next(DATA), 0, DATA)));
+        failure(kind, log.inspect());
+    }
+
+    @Test
+    void beginsAnUnwrittenLogWithACompleteSnapshot() {
+        positions.add(Position.ORIGIN.next(Bytes.utf8("import")));
+        StoredSnapshot snapshot = upload(1);
+        assertThat(await(log.restore("another", snapshot))).isFalse();
+        deletePart(1, 1);
+        assertThat(await(log.restore(identity, snapshot))).isFalse();
+        assertThat(await(log.catalog()).hasOrigin()).isTrue();
+
+        assertThat(await(log.restore(identity, upload(1)))).isTrue();
+        assertThat(await(log.restore(identity, snapshot))).as("repeated").isTrue();
+        assertThat(await(log.restore(identity, new StoredSnapshot(1, Position.ORIGIN.next(DATA), 2, DATA))))
+                .isFalse();
+        assertThat(await(log.append(identity, Position.ORIGIN, DATA, false)).match())
+                .isEqualTo(Match.TRUNCATED);
+        assertThat(prune(1)).isEqualTo(Pruned.ALL);
+        assertThat(await(log.catalog()).snapshots()).containsExactly(snapshot);
+        assertThat(await(log.catalog()).hasOrigin()).isFalse();
+        assertThat(read(1).head()).isEqualTo(1);
+        append(1, DATA);
+        assertThat(await(log.restore(identity, snapshot))).isFalse();
+    }
+
+    @Test
+    void restoresNothingIntoAWrittenLog() {
+        positions.add(Position.ORIGIN.next(Bytes.utf8("import")));
+        await(log.append(identity, Position.ORIGIN, DATA, false));
+
+        assertThat(await(log.restore(identity, upload(1)))).isFalse();
+        assertThat(read(0).rows()).hasSize(1);
+        assertThat(await(log.catalog()).snapshots()).isEmpty();
+    }
+
+    @Test
+    void reportsItsSize() {
+        long before = await(log.inspect()).sizeBytes();
+        append(1, Bytes.wrap(new byte[100_000]));
+
+        assertThat(await(log.inspect()).sizeBytes()).isGreaterThanOrEqualTo(before + 100_000);
+        assertThat(await(log.inspect()).synchronousStandby()).isFalse();
     }
 
     @Test
