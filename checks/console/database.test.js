@@ -23,6 +23,17 @@ test('the console of a store in a database', async (t) => {
     assert.deepEqual(await row.getByRole('cell').allTextContents(), ['other', 'a', 'instance', 'not checked', '–', '–', 'http://other:2379']);
   });
 
+  await t.test('shows the state of the database, and what is unknown', async () => {
+    for (const [up, bytes, standby, state, tables] of [[1, 4096, 0, 'Available', 'standby: no'], [0, NaN, NaN, 'Unavailable', 'standby: unknown']]) {
+      const body = Object.entries({ up, lag_seconds: 7.5, losses_total: 2, size_bytes: bytes, synchronous_standby: standby })
+        .map(([name, value]) => `quorate_database_${name} ${value}\n`).join('');
+      await page.route('**/metrics*', (route) => route.fulfill({ body }));
+      await page.getByRole('group', { name: 'Tables' }).getByText(tables).waitFor();
+      assert.equal(await page.getByRole('group', { name: 'Database' }).textContent(), `Database${state}caught up 7 s ago; losses: 2`);
+      await page.unroute('**/metrics*');
+    }
+  });
+
   await t.test('shows revisions of 14 digits exactly, and compares them in an edit', async () => {
     const { revision } = (await member.put('key', 'after')).header;
     assert.equal(revision.length, 14);

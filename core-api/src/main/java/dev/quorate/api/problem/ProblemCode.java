@@ -2,7 +2,9 @@
 package dev.quorate.api.problem;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.apiguardian.api.API;
 
 /** The kinds of problems, each with its usual remedy. One member cannot tell that a destructive step is safe. */
@@ -63,6 +65,10 @@ public enum ProblemCode {
             "correct the clock of the database server. The problem ends when that clock has passed the revision"),
     DATABASE_DIFFERS(
             "save a snapshot of each instance, compare them, and stop the instances with the wrong data. Start new ones after the others have logged two snapshots"),
+    DATABASE_LAG("unless it catches up, give the instance more CPU, and check its network to the database"),
+    DATABASE_SIZE(
+            "end long transactions and unused replication slots, which hold back vacuum, and check that autovacuum runs. VACUUM FULL then frees the space, but blocks the instances meanwhile"),
+    DATABASE_UNSAFE("set fsync=on, unless the database's provider makes commits durable by other means"),
     DISK_SLOW("give the member a faster disk, or one of its own"),
     DISK_FULL("enlarge the volume, or free space on it, but delete none of the member's files"),
     DISK_MISSING(
@@ -99,6 +105,14 @@ public enum ProblemCode {
 
     public boolean is(Problem problem) {
         return problem.code().equals(text());
+    }
+
+    /** Returns why an instance cannot use its database, if one of its current problems tells. */
+    public static Optional<String> databaseFault(List<Problem> problems) {
+        return problems.stream()
+                .filter(one -> one.isCurrent() && (DATABASE_UNAVAILABLE.is(one) || DATABASE_UNUSABLE.is(one)))
+                .map(one -> "the instance cannot use its database: " + one.cause())
+                .findFirst();
     }
 
     /** Returns a problem without times, which the list of a member adds. */

@@ -50,13 +50,7 @@ final class Agreement {
                 .filter(one -> one.reads() && row(one, one.id()).isPresent())
                 .toList();
         List<Source> split = reading.stream()
-                .filter(one -> reading.stream()
-                        .anyMatch(other -> one.id() == other.id()
-                                ? !row(one, one.id())
-                                        .map(Member::clientUrls)
-                                        .equals(row(other, one.id()).map(Member::clientUrls))
-                                : row(one, other.id()).isEmpty()
-                                        || row(other, one.id()).isEmpty()))
+                .filter(one -> reading.stream().anyMatch(other -> areSeparate(one, other)))
                 .toList();
         String sides = split.stream()
                 .map(one -> Source.plain(one.address()) + " has the members "
@@ -66,8 +60,27 @@ final class Agreement {
                 Check.ENDPOINTS,
                 one.address(),
                 "there is a split brain: separate clusters have the same id, and each accepts writes. " + sides,
-                CHOOSE));
+                choose()));
         return !split.isEmpty();
+    }
+
+    /** Instances join at any time, so an earlier list may lack a later instance. */
+    private boolean areSeparate(Source one, Source other) {
+        if (one.id() == other.id()) {
+            return !row(one, one.id())
+                    .map(Member::clientUrls)
+                    .equals(row(other, one.id()).map(Member::clientUrls));
+        }
+        boolean unknown = row(one, other.id()).isEmpty();
+        boolean unlisted = row(other, one.id()).isEmpty();
+        return findings.database ? unknown && unlisted : unknown || unlisted;
+    }
+
+    private String choose() {
+        return findings.database
+                ? "check that the URLs of all instances lead to one primary. Then "
+                        + ProblemCode.DATABASE_DIFFERS.remedy()
+                : CHOOSE;
     }
 
     private static Optional<Member> row(Source source, long id) {
@@ -99,8 +112,8 @@ final class Agreement {
                 .forEach(id -> findings.problem(
                         Check.HASHES,
                         survey.name(id),
-                        "their data differs: after the same Raft log, they have different revisions (" + all + ")",
-                        CHOOSE));
+                        "their data differs: after the same log, they have different revisions (" + all + ")",
+                        choose()));
         survey.reached.values().forEach(source -> source.gaps().remove(Check.HASHES));
         return Set.of();
     }
@@ -196,12 +209,16 @@ final class Agreement {
         // data() can miss a member whose data is older or newer than that of the majority.
         boolean level = isLevel();
         for (long id : differing) {
-            boolean outvoted = level && differing.size() == 1 && !agreeing.isEmpty() && survey.hasQuorumWithout(id);
+            boolean outvoted = !findings.database
+                    && level
+                    && differing.size() == 1
+                    && !agreeing.isEmpty()
+                    && survey.hasQuorumWithout(id);
             findings.problem(
                     Check.HASHES,
                     survey.name(id),
                     "its keys differ from those of other members",
-                    outvoted ? "the majority agrees, so replace this member: " + survey.replacement(id) : CHOOSE);
+                    outvoted ? "the majority agrees, so replace this member: " + survey.replacement(id) : choose());
         }
         return differing.isEmpty() ? agreeing : Set.of();
     }

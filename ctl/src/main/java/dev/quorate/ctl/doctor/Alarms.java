@@ -55,9 +55,11 @@ final class Alarms {
                             ? ", and it has no peer to compare with"
                             : sound ? ", although all voters have the same data" : "";
             String check = alone && !type.equals("NOSPACE") ? "save a snapshot and check the keys, then " : "";
-            String remedy = mayDisarm
-                    ? check + "run `" + DISARM + "`"
-                    : "make sure that this command finds the same data on all voters, and then disarm the alarm";
+            String remedy = survey.findings.database && type.equals("NOSPACE")
+                    ? "wait, since the instances end this alarm when they have room"
+                    : mayDisarm
+                            ? check + "run `" + DISARM + "`"
+                            : "make sure that this command finds the same data on all voters, and then disarm the alarm";
             ids.forEach(id -> survey.findings.problem(Check.ALARMS, survey.name(id), text + cause, remedy));
         });
     }
@@ -74,7 +76,7 @@ final class Alarms {
             if (!full.isEmpty()) {
                 Problem cause = survey.take(full.get(0), code).get(0);
                 String remedy = cause.remedy();
-                if (mayDisarm && !survey.hasAutopilot()) {
+                if (mayDisarm && !survey.hasAutopilot() && !survey.findings.database) {
                     remedy = remedy.endsWith("`")
                             ? remedy.substring(0, remedy.length() - 1) + "; " + DISARM + "`"
                             : remedy + ". Then run `" + DISARM + "`";

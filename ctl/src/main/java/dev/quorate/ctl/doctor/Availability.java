@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class Availability {
     private static final String NOBODY =
             "check --endpoints and the TLS flags, and that the member runs. It opens its client"
-                    + " port only after it has joined a quorum; until then, read its log, or give its metrics URL as the endpoint";
+                    + " port only after it has joined a quorum or reached its database; until then, read its log, or give its metrics URL as the endpoint";
 
     private static final Pattern LOCAL =
             Pattern.compile("https?://(localhost|127\\.0\\.0\\.1|0\\.0\\.0\\.0|\\[::1?]):.*");
@@ -51,9 +51,7 @@ final class Availability {
         survey.members.values().stream()
                 .filter(one -> !survey.reached.containsKey(one.id()))
                 .forEach(one -> absent(one, others, broken));
-        others.stream()
-                .filter(one -> one.given() && !one.silence().isEmpty() && !one.isMetricsPort())
-                .forEach(one -> silence(one.address(), one.silence()));
+        silent(others);
         survey.members.values().forEach(member -> advertised(member, all));
         blame(broken, true);
         List<Link> unstable = links(ProblemCode.MEMBERS_UNSTABLE);
@@ -64,6 +62,13 @@ final class Availability {
         blame(links(ProblemCode.MEMBERS_SLOW), false);
         blame(links(ProblemCode.MEMBERS_CLOCK), false);
         quorum();
+    }
+
+    /** Reports the endpoints that the user has named, and that do not answer. */
+    void silent(List<Source> sources) {
+        sources.stream()
+                .filter(one -> one.given() && !one.silence().isEmpty() && !one.isMetricsPort())
+                .forEach(one -> silence(one.address(), one.silence()));
     }
 
     private List<Link> links(ProblemCode... codes) {

@@ -11,6 +11,7 @@ enum Check {
     ACCESS,
     MEMBERS,
     QUORUM,
+    DATABASE,
     LAG,
     STALL,
     VERSIONS,

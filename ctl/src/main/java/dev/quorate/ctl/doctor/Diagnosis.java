@@ -52,24 +52,32 @@ final class Diagnosis {
 
     private void run(List<Source> sources, Map<Long, Long> revisions) {
         long cluster = chooseCluster(sources);
+        findings.database = sources.stream().anyMatch(Source::isInstance);
         identify(sources);
         survey.reached.forEach((id, source) -> survey.pending.put(id, MemberChecks.of(source, now)));
         Agreement agreement = new Agreement(survey);
         // A split brain ends the diagnosis. The remedies of the other checks assume one cluster, and some of them would
         // destroy the data of one side.
         if (agreement.findsSplit(sources)) {
-            findings.summary = "The endpoints lead to separate clusters, each with a quorum of its own.";
+            findings.summary = "The endpoints lead to separate clusters, each with a "
+                    + (findings.database ? "database" : "quorum") + " of its own.";
             survey.pending.forEach((id, all) -> all.stream()
                     .filter(ProblemCode.MEMBERS_FORCED::is)
                     .forEach(one -> findings.problem(survey.name(id), one)));
             return;
         }
-        new Availability(survey).run(new ArrayList<>(sources));
+        if (findings.database) {
+            DatabaseChecks.run(survey, sources);
+        } else {
+            new Availability(survey).run(new ArrayList<>(sources));
+        }
         List<Source> rejecting = agreement.settings(sources);
         sources.stream().filter(one -> !rejecting.contains(one)).forEach(this::refusal);
         Alarms.report(survey, agreement.data(revisions.getOrDefault(cluster, 0L)));
         agreement.versions();
-        lag();
+        if (!findings.database) { // an instance reports its own lag
+            lag();
+        }
         if (!survey.explained.isEmpty()) { // A fault that was already reported also explains frequent elections.
             survey.reached.keySet().forEach(id -> survey.take(id, ProblemCode.QUORUM_ELECTIONS));
         }
@@ -146,7 +154,11 @@ final class Diagnosis {
         if (!source.given() || source.status() != null || source.gaps().containsValue(Source.FOREIGN)) {
             return;
         } else if (source.isMetricsPort() && source.id() == 0) {
-            findings.problem(Check.MEMBERS, source.address(), "it has not joined its cluster", "wait, or read its log");
+            findings.problem(
+                    Check.MEMBERS,
+                    source.address(),
+                    findings.database ? "it has not loaded the store yet" : "it has not joined its cluster",
+                    "wait, or read its log");
         } else if (source.isMetricsPort() || (source.silence().isEmpty() && source.lacksQuorum())) {
             findings.unchecked(
                     Check.ACCESS, source.address(), source.isMetricsPort() ? "it is a metrics port" : reason);
@@ -155,7 +167,8 @@ final class Diagnosis {
                     Check.ACCESS,
                     source.address(),
                     reason,
-                    "give a valid --user, or a --cert whose common name is a user; a login by password needs a quorum");
+                    "give a valid --user, or a --cert whose common name is a user; a login by password needs "
+                            + (findings.database ? "the database" : "a quorum"));
         }
     }
 
@@ -210,7 +223,8 @@ final class Diagnosis {
                 boolean reported =
                         source.isMetricsPort() || (reason.equals(Source.LATE) && survey.explained.contains(id));
                 if (!reported && (check != Check.MEMBERS || survey.members.isEmpty())) {
-                    findings.unchecked(check, name, reason);
+                    findings.unchecked(
+                            findings.database && check == Check.QUORUM ? Check.DATABASE : check, name, reason);
                 }
             });
             unknowns(id, source);
@@ -234,7 +248,7 @@ final class Diagnosis {
         if (source.list() == null && hasSettings && !source.gaps().containsKey(Check.TASKS)) {
             findings.unchecked(Check.TASKS, name, "/problems could not be read");
         }
-        if (metrics.all().isEmpty()) {
+        if (metrics.all().isEmpty() || findings.database) {
             return;
         } else if (!hasSettings
                 && survey.anyMetrics(page -> !page.named(Agreement.SETTING).isEmpty())) {

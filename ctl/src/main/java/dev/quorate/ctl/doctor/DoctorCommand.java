@@ -28,7 +28,7 @@ public final class DoctorCommand {
     public static Command create() {
         return new Command("doctor", "Checks the cluster, and prints each problem with its remedy")
                 .description("""
-                    Says whether a quorum works, and prints each problem of the cluster with its remedy. Changes nothing.
+                    Says whether the quorum or the database works, and prints each problem with its remedy. Changes nothing.
 
                     The exit code is 1 if there is a problem, or if no read ends in time. Recent problems and checks that
                     could not run are listed, but do not affect it. --command-timeout applies to the whole command. The
@@ -54,6 +54,9 @@ public final class DoctorCommand {
             json(out.name("unchecked"), "reason", findings.unchecked, command);
             json(out.name("recent"), "problem", findings.recent, command);
             out.text("quorum", findings.quorum.name().toLowerCase(Locale.ROOT));
+            if (findings.database) {
+                out.text("database", findings.summary);
+            }
             out.close("}").endLine();
         } else {
             console.out().println(findings.summary);

@@ -23,6 +23,7 @@ final class Findings {
 
     Quorum quorum = Quorum.UNKNOWN;
     boolean timedOut; // whether the quorum is unknown because answers were late
+    boolean database; // whether the log is in a database, whose state then counts as that of the quorum
     String summary = "";
 
     final Map<Finding, Set<String>> problems = new LinkedHashMap<>();

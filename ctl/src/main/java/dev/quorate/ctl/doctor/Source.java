@@ -88,6 +88,16 @@ record Source(
         return (status != null && status.leader() == 0) || (!reads() && metrics.value("etcd_server_has_leader") == 0);
     }
 
+    /** Returns whether its log is in a database. Any one of the answers shows that. A proxy has the ID 0. */
+    boolean isInstance() {
+        return !metrics.named("quorate_database_up").isEmpty()
+                || (list != null && list.stream().anyMatch(one -> Check.of(one) == Check.DATABASE))
+                || (metrics.all().isEmpty()
+                        && !members.isEmpty()
+                        && members.stream()
+                                .allMatch(one -> one.id() != 0 && one.peerUrls().isEmpty()));
+    }
+
     /** Returns whether the address speaks HTTP, but not gRPC. */
     boolean isMetricsPort() {
         return list != null && !silence.isEmpty() && !silence.equals(LATE);

@@ -28,7 +28,12 @@ final class Survey {
 
     String name(long id) {
         Member member = members.get(id);
-        return member == null || member.name().isEmpty() ? Long.toHexString(id) : member.name();
+        if (member == null || member.name().isEmpty()) {
+            return Long.toHexString(id);
+        }
+        boolean shared = members.values().stream()
+                .anyMatch(one -> one.id() != id && one.name().equals(member.name()));
+        return shared ? member.name() + "/" + Long.toHexString(id) : member.name();
     }
 
     boolean anyMetrics(Predicate<Samples> condition) {

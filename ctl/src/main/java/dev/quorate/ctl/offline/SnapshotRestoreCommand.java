@@ -11,7 +11,9 @@ import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.UrlLists;
+import dev.quorate.server.config.text.DatabaseFlags;
 import dev.quorate.server.offline.BackupFetch;
+import dev.quorate.server.offline.DatabaseRestore;
 import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,9 +21,28 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** {@code snapshot restore}: creates the data directory of a new cluster from a snapshot. */
 final class SnapshotRestoreCommand {
+    private static final List<String> DATABASE_FLAGS =
+            List.of("database-url", "database-password-file", "database-schema");
+    private static final List<String> MEMBER_FLAGS = List.of(
+            "data-dir",
+            "wal-dir",
+            "initial-cluster",
+            "initial-cluster-token",
+            "initial-advertise-peer-urls",
+            "name",
+            "storage",
+            "initial-memory-map-size");
+
+    /** The default quota of an instance in memory. */
+    private static final int SMALL_QUOTA_MIB = 32;
+
+    /** The rows of an instance in memory may take 15 % of its heap. */
+    private static final int HEAP_PER_QUOTA = 7;
+
     private SnapshotRestoreCommand() {}
 
     static Command create() {
@@ -30,7 +51,10 @@ final class SnapshotRestoreCommand {
                     Creates the data directory of a new cluster from a snapshot of etcd or Quorate.
 
                     Restore each member of the new cluster from the same file, with its own --name and
-                    --initial-advertise-peer-urls, and with the same --initial-cluster.\
+                    --initial-advertise-peer-urls, and with the same --initial-cluster.
+
+                        With --database-url, it instead restores the current keys, leases, users and roles into a
+                        store in PostgreSQL that was never written. Run it once, before any instance starts.\
                     """)
                 .flags(
                         Flag.string(
@@ -43,6 +67,12 @@ final class SnapshotRestoreCommand {
                         Flag.string("initial-advertise-peer-urls", "http://localhost:2380", "peer URLs of this member"),
                         Flag.string("name", "default", "name of this member"),
                         Flag.string("storage", "bbolt", "storage engine of the new data directory"),
+                        Flag.string(
+                                "database-url",
+                                "",
+                                "restore into this PostgreSQL database instead of a data directory"),
+                        Flag.string("database-password-file", "", "file with the database password"),
+                        Flag.string("database-schema", "quorate", "database schema of the store"),
                         Flag.bool("dry-run", "check the flags and the snapshot without writing anything"),
                         Flag.bool("skip-hash-check", "accept a file without a hash, such as a copy of member/snap/db"),
                         Flag.unsigned("initial-memory-map-size", 10737418240L, "accepted for compatibility"),
@@ -60,6 +90,10 @@ final class SnapshotRestoreCommand {
         long bump = arguments.number("bump-revision");
         if (bump != 0 != arguments.bool("mark-compacted")) {
             throw ExitException.badArguments("--mark-compacted required if --revision-bump > 0");
+        }
+        if (DATABASE_FLAGS.stream().anyMatch(arguments::isSet)) {
+            intoDatabase(arguments, console, bump);
+            return;
         }
         String name = arguments.text("name");
         String dataDir = arguments.text("data-dir");
@@ -95,6 +129,40 @@ final class SnapshotRestoreCommand {
         cluster.forEach((member, urls) ->
                 console.err().println("added member " + member + " with peer URLs " + String.join(",", urls)));
         console.err().println("restored " + file + " to " + target);
+    }
+
+    private static void intoDatabase(Arguments arguments, Console console, long bump) throws IOException {
+        List<String> unused = MEMBER_FLAGS.stream().filter(arguments::isSet).toList();
+        if (arguments.text("database-url").isBlank()) {
+            throw ExitException.badArguments("a restore into a database needs --database-url");
+        } else if (!unused.isEmpty()) {
+            throw ExitException.badArguments(
+                    "a restore into a database creates no member: remove --" + String.join(", --", unused));
+        }
+        Path file = Path.of(arguments.text(0));
+        Failures.requireFile(file);
+        boolean dryRun = arguments.bool("dry-run");
+        Failures.report("", "", () -> {
+            BackupFetch.warningFor(file).ifPresent(text -> console.err().println("warning: " + text));
+            DatabaseFlags flags =
+                    DatabaseFlags.of(DATABASE_FLAGS.stream().collect(Collectors.toMap(flag -> flag, arguments::text)));
+            Progress progress = new Progress(console, "restore");
+            long fileBytes = Files.size(file);
+            DatabaseRestore.Result result = new DatabaseRestore(flags, arguments.bool("skip-hash-check"), bump, dryRun)
+                    .run(file, share -> progress.update((long) (share * fileBytes), fileBytes));
+            progress.end();
+            console.err()
+                    .println((dryRun ? "would restore " : "restored ") + result.keys() + " keys at revision "
+                            + result.revision() + " from " + file + " to " + result.database()
+                            + (dryRun ? ", which was not contacted" : ""));
+            long quota = result.quotaBytes() >> 20;
+            if (quota > SMALL_QUOTA_MIB) {
+                console.err()
+                        .println("the store gets a quota of at least " + quota
+                                + " MiB, so each instance needs a storage engine on disk (--storage), or a heap of about "
+                                + HEAP_PER_QUOTA * quota + " MiB");
+            }
+        });
     }
 
     /** Parses the members and checks that the URLs of this one are among them. */

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Builds the answers of random clusters without problem lists, with a known fault, and expects just that fault. */
 class DiagnosisTest {
+    private static final List<String> PEERS = List.of("http://peer:2");
     private static final long NOW = 1_800_000_000;
 
     private final long seed = TestSeed.VALUE;
@@ -39,7 +40,7 @@ class DiagnosisTest {
     @Tag("slow")
     void reportsExactlyTheFaults() {
         assertThat(checkRandomClusters(3000))
-                .hasSize(Check.values().length - 6); // those of endpoints and lists are not made here
+                .hasSize(Check.values().length - 7); // those of endpoints and lists are not made here
     }
 
     @Test
@@ -79,7 +80,7 @@ class DiagnosisTest {
     private static Findings findingsOf(
             Map<Check, String> gaps, List<List<Problem>> problems, long thirdRevision, @Nullable HashKvResponse hash) {
         List<Member> members = LongStream.rangeClosed(1, 3)
-                .mapToObj(id -> new Member(id, "m" + id, List.of(), List.of("http://h" + id + ":1"), false))
+                .mapToObj(id -> new Member(id, "m" + id, PEERS, List.of("http://h" + id + ":1"), false))
                 .toList();
         List<Source> sources = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
@@ -138,7 +139,7 @@ class DiagnosisTest {
     @Test
     void aMemberThatLacksASimpleTokenHasNoWrongSetting() {
         List<Member> members = LongStream.rangeClosed(1, 2)
-                .mapToObj(id -> new Member(id, "m" + id, List.of(), List.of("http://h" + id + ":1"), false))
+                .mapToObj(id -> new Member(id, "m" + id, PEERS, List.of("http://h" + id + ":1"), false))
                 .toList();
         StatusResponse status = statusOf(1);
         Map<Check, String> rejected = Map.of(Check.VERSIONS, EtcdError.INVALID_AUTH_TOKEN.text());
@@ -195,8 +196,8 @@ class DiagnosisTest {
     private static Stream<Findings.Finding> findingsOfAJoin(
             String name, String silence, Problem problem, long lag, int connected) {
         List<Member> members = List.of(
-                new Member(1, "m1", List.of(), List.of("http://h1:1"), false),
-                new Member(2, name, List.of(), List.of("http://h2:1"), true));
+                new Member(1, "m1", PEERS, List.of("http://h1:1"), false),
+                new Member(2, name, PEERS, List.of("http://h2:1"), true));
         StatusResponse status = statusOf(1);
         Samples page = Samples.parse("etcd_network_active_peers{Local=\"1\",Remote=\"2\"} " + connected + "\n"
                 + "quorate_follower_lag_entries{To=\"2\"} " + lag);
@@ -242,7 +243,7 @@ class DiagnosisTest {
     /** Member 1 leads. The last one may be down, or unreachable only from here, or of another version or content. */
     private List<Source> cluster(int size) {
         List<Member> members = LongStream.rangeClosed(1, size)
-                .mapToObj(id -> new Member(id, "m" + id, List.of(), List.of("http://h" + id + ":1"), false))
+                .mapToObj(id -> new Member(id, "m" + id, PEERS, List.of("http://h" + id + ":1"), false))
                 .toList();
         boolean down = fault(Check.MEMBERS, size) == 1;
         boolean hidden = down || random.nextInt(5) == 0;

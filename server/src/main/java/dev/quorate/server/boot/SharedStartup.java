@@ -21,6 +21,7 @@ import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.problem.check.MemberProblems;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
+import dev.quorate.server.shared.DatabaseMonitor;
 import dev.quorate.server.shared.SharedMember;
 import dev.quorate.server.shared.log.LogOptions;
 import dev.quorate.server.shared.log.SharedConsensus;
@@ -97,6 +98,9 @@ final class SharedStartup implements LogStartup {
         Volume volume = onDisk ? Volume.of(folder.store(), false) : Volume.UNLIMITED;
         host.started(member, volume);
         MemberProblems.watchInstance(member, environment, volume.freeBytes());
+        DatabaseMonitor monitor = new DatabaseMonitor(
+                log, consensus::contact, engine::sizeOnDisk, environment.clock(), environment.metrics());
+        host.problems().watch(() -> monitor.poll(host.isReady()));
         for (MemberFeature feature : host.features()) {
             feature.startInstance(member, environment, volume, host::isReady);
             host.parts().own(feature::stop);

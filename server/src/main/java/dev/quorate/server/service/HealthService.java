@@ -11,6 +11,7 @@ import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.auth.AuthStore;
 import dev.quorate.membership.Membership;
@@ -73,12 +74,22 @@ final class HealthService implements Health {
     public CompletableFuture<Check> check(String name) {
         return switch (name) {
             case "serializable_read" -> readCheck(name, true);
-            case "linearizable_read" -> readCheck(name, false);
+            case "linearizable_read" ->
+                databaseFault().map(fault -> result(name, fault)).orElseGet(() -> readCheck(name, false));
             case "data_corruption" -> result(name, corruption());
             case "non_learner" -> result(name, membership.isLearner(memberId) ? "not supported for learner" : "");
             case AUTHENTICATION -> result(name, auth.state().enabled() ? "" : "authentication is not enabled");
             default -> throw new IllegalArgumentException("unknown health check " + name);
         };
+    }
+
+    /** Only the instances of a log in a database lack peer URLs. */
+    private Optional<String> databaseFault() {
+        return !hasLeader()
+                        && membership.members().stream()
+                                .allMatch(one -> one.peerUrls().isEmpty())
+                ? ProblemCode.databaseFault(problems())
+                : Optional.empty();
     }
 
     private String corruption() {
@@ -135,7 +146,7 @@ final class HealthService implements Health {
             return CompletableFuture.completedFuture("STALLED WORKERS:" + String.join(",", stalled));
         }
         if (!serializable && consensus.status().leaderId() == 0) {
-            return CompletableFuture.completedFuture("RAFT NO LEADER");
+            return CompletableFuture.completedFuture(databaseFault().orElse("RAFT NO LEADER"));
         }
         return probe(serializable).handle((done, failure) -> failure == null ? "" : "RANGE ERROR:" + textOf(failure));
     }

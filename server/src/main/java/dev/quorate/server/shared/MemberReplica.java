@@ -98,9 +98,14 @@ final class MemberReplica implements Replica {
     /** The content is the length of a head (4 bytes), the head with the sum and the ages of leases, and the rows. */
     @Override
     public InputStream snapshot() throws IOException {
-        ProtoWriter fields = Fields.of(sumAt(parts.applier().appliedIndex()).orElseThrow());
-        leases.ages().writeTo(fields);
-        return Fields.prefix(fields.toBytes(), StoreStreams.open(state.engine()));
+        return content(
+                sumAt(parts.applier().appliedIndex()).orElseThrow(), leases.ages(), StoreStreams.open(state.engine()));
+    }
+
+    static InputStream content(long sum, LeaseAges ages, InputStream rows) {
+        ProtoWriter fields = Fields.of(sum);
+        ages.writeTo(fields);
+        return Fields.prefix(fields.toBytes(), rows);
     }
 
     @Override

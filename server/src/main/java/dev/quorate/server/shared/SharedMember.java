@@ -17,6 +17,7 @@ import dev.quorate.server.shared.log.LogOptions;
 import dev.quorate.server.shared.log.SharedConsensus;
 import dev.quorate.server.shared.log.Spool;
 import dev.quorate.server.transfer.ReceivedSnapshots;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -79,6 +80,11 @@ public record SharedMember(Member member, SharedConsensus log) {
                 replication -> new LoggedLeases(member.state().lessor(), replication, environment.clock()));
         environment.problems().watch(log::problems);
         return new SharedMember(member, log);
+    }
+
+    /** Returns the snapshot of a replica that has these rows, and has applied no entry. */
+    public static InputStream replicaOf(InputStream rows) {
+        return MemberReplica.content(0, new LeaseAges(), rows);
     }
 
     /** No instance calls another, so that a clone of the database cannot reach the original's instances. */

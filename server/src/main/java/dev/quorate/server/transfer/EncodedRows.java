@@ -2,6 +2,7 @@
 package dev.quorate.server.transfer;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.StorageReader.Cursor;
@@ -11,11 +12,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link RowStream} of a store, which is produced while it is read. Not thread-safe. */
 final class EncodedRows extends InputStream {
-    private final StorageReader store;
+    private final Function<Bucket, Cursor> buckets;
     private final Consumer<Throwable> onFailure;
     private final Output output = new Output();
     private final RowStream.Writer writer;
@@ -33,7 +35,12 @@ final class EncodedRows extends InputStream {
     }
 
     EncodedRows(StorageReader store, long estimatedBytes, Consumer<Throwable> onFailure) throws IOException {
-        this.store = store;
+        this(each -> store.scan(each, Bytes.EMPTY, null, false), estimatedBytes, onFailure);
+    }
+
+    EncodedRows(Function<Bucket, Cursor> buckets, long estimatedBytes, Consumer<Throwable> onFailure)
+            throws IOException {
+        this.buckets = buckets;
         this.onFailure = onFailure;
         writer = new RowStream.Writer(output, estimatedBytes);
     }
@@ -70,7 +77,7 @@ final class EncodedRows extends InputStream {
 
     private void writeNext() throws IOException {
         if (rows == null) {
-            rows = store.scan(Buckets.ALL.get(bucket), Bytes.EMPTY, null, false);
+            rows = buckets.apply(Buckets.ALL.get(bucket));
         }
         if (rows.next()) {
             writer.row(rows.key(), rows.value());

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.transfer;
 
+import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.Function;
 import org.apiguardian.api.API;
 
 /** A whole store as a {@link RowStream}, for a log that keeps its snapshots itself. */
@@ -27,6 +30,11 @@ public final class StoreStreams {
                 }
             }
         };
+    }
+
+    /** Returns the rows that a function gives for each bucket. The caller closes the stream. */
+    public static InputStream open(Function<Bucket, Cursor> buckets, long estimatedBytes) throws IOException {
+        return new EncodedRows(buckets, estimatedBytes, failure -> {});
     }
 
     /** @param mark for the engine's batches. Unlike the index of the snapshot, it never decreases */

@@ -52,6 +52,11 @@ public final class DatabaseFlags {
                 .bool(true);
     }
 
+    /** Reads the values of these flags, by their names. */
+    public static DatabaseFlags of(Map<String, String> values) {
+        return new DatabaseFlags(new Declarations(values));
+    }
+
     private Setting flag(Declarations in, String name, String description) {
         Setting setting = in.flag(name, description).own();
         if (setting.isGiven()) {
@@ -68,7 +73,7 @@ public final class DatabaseFlags {
     public DatabaseFlags overriddenBy(DatabaseFlags later) {
         Map<String, String> both = new HashMap<>(given);
         both.putAll(later.given);
-        return new DatabaseFlags(new Declarations(both));
+        return of(both);
     }
 
     @Override

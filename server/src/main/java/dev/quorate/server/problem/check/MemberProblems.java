@@ -92,8 +92,17 @@ public final class MemberProblems {
         list.watch(this::resources);
         list.watch(this::clients);
         new SharedSettings(environment.metrics()).show(member, environment);
-        list.watch(new SpaceProblems(
-                member.state(), member.clientCounts()::leaseSources, environment, freeBytes, reserveBytes)::problems);
+        SpaceProblems space = new SpaceProblems(
+                member.state(), member.clientCounts()::leaseSources, environment, freeBytes, reserveBytes);
+        list.watch(() -> space.problems().stream().map(this::withOwnRemedy).toList());
+    }
+
+    /** Instances share one quota, and reclaim space by themselves. */
+    private Problem withOwnRemedy(Problem problem) {
+        return member.settings().sharedLog() && ProblemCode.QUOTA_KEYS.is(problem)
+                ? problem.withRemedy(
+                        "`quoratectl du` shows what takes the space. Save a snapshot and delete keys, or start an instance with a larger --quota-backend-bytes, which applies to the whole store once each instance has the heap or a storage engine on disk for it")
+                : problem;
     }
 
     private long now() {

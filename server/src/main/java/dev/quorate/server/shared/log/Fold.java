@@ -41,7 +41,17 @@ final class Fold {
     /** Added to the clock's revision, if an import was ahead of it. */
     long revisionOffset;
 
+    /** Until the first hello, this is the least quota that imported data needs. */
     private long quota;
+
+    /** Returns the state of a store that begins with imported data. Each raise will exceed its revision. */
+    static Fold ofImport(Position position, long revision, long quotaBytes, long clockMicros) {
+        Fold fold = new Fold();
+        fold.position = position;
+        fold.revisionOffset = Math.max(0, revision + 2 - fold.revisionAt(clockMicros));
+        fold.quota = quotaBytes;
+        return fold;
+    }
 
     /** Returns whether a batch is neither a repetition, nor from an instance that has been dropped since. */
     boolean counts(Batch batch) {
@@ -107,17 +117,17 @@ final class Fold {
                     LogCommand.RAISE.entry(revisionAt(batch.progress().clockMicros()), hello.floor(), raises ? 1 : 0),
                     entries);
         }
-        if (changed) {
-            identities.add(hello.identity());
-            if (identities.size() > IDENTITIES_MAX) {
-                identities.remove();
-            }
-        }
         if (!instances.containsKey(batch.writer())) {
             instances.put(
                     batch.writer(), new Instance(position.row(), hello.limits().capacity(), 0, 0, 0));
             quota = quotaWith(hello.limits());
             add(LogCommand.JOIN.entry(hello.member()), entries);
+        }
+        if (changed) {
+            identities.add(hello.identity());
+            if (identities.size() > IDENTITIES_MAX) {
+                identities.remove();
+            }
         }
     }
 
@@ -145,7 +155,7 @@ final class Fold {
         if (limits.configured() != 0) {
             return limits.configured();
         }
-        return quota == 0 ? limits.initial() : quota;
+        return identities.isEmpty() ? Math.max(quota, limits.initial()) : quota;
     }
 
     /** Returns the quota that is enforced. A larger one waits until the instances that cannot hold it have left. */

@@ -68,6 +68,7 @@ final class Participant implements SnapshotLoader.Host {
     private final Lane queries;
     private final Lane appends;
     private final Set<String> replaced = new LinkedHashSet<>();
+    private volatile SharedConsensus.Contact contact;
     private volatile ConsensusStatus status;
     private volatile List<Problem> problems = List.of();
 
@@ -81,6 +82,7 @@ final class Participant implements SnapshotLoader.Host {
     private long floor; // until a raise above this revision, the replica is suspended
     private @Nullable Problem loss;
     private long lossNanos;
+    private long losses;
 
     // These hold for one identity and one load.
     private long head = Long.MAX_VALUE;
@@ -116,6 +118,11 @@ final class Participant implements SnapshotLoader.Host {
         status = new ConsensusStatus(self, 0, 0, 0, 0, 0);
         currentNanos = loop.now();
         appendDueNanos = currentNanos;
+        contact = new SharedConsensus.Contact(true, currentNanos, 0);
+    }
+
+    SharedConsensus.Contact contact() {
+        return contact;
     }
 
     ConsensusStatus status() {
@@ -156,6 +163,7 @@ final class Participant implements SnapshotLoader.Host {
         }
         waited |= !serving && trouble() != null;
         problems = findProblems(now);
+        contact = new SharedConsensus.Contact(trouble() == null, currentNanos, losses);
     }
 
     private long row() {
@@ -454,6 +462,7 @@ final class Participant implements SnapshotLoader.Host {
     private void reload(Tail tail, boolean lost) {
         if (lost && ready.isDone() && floor == 0) {
             lossNanos = loop.now();
+            losses++;
             loss = ProblemCode.DATABASE_LOSS.of("the database has lost at least " + Math.max(1, row() - tail.head())
                     + " rows of the log, which this instance had applied up to row " + row() + " and revision "
                     + replica.revision());

@@ -108,6 +108,18 @@ public final class SharedConsensus implements Consensus {
         return participant.fold.position;
     }
 
+    /**
+     * The instance's contact with its database.
+     *
+     * @param currentNanos all rows that were durable at this time are applied
+     * @param losses how often the database has lost rows that the instance had applied
+     */
+    public record Contact(boolean up, long currentNanos, long losses) {}
+
+    public Contact contact() {
+        return participant.contact();
+    }
+
     public List<Problem> problems() {
         return participant.problems();
     }

@@ -123,7 +123,8 @@ final class SnapshotKeeper {
         Manifest newest = kept.isEmpty() ? new Manifest(0, 0, Bytes.EMPTY) : Manifest.of(kept.get(0));
         newestRow = kept.isEmpty() ? 0 : kept.get(0).position().row();
         olderRow = kept.size() < KEPT ? 0 : kept.get(1).position().row();
-        dueBytes = newest.logBytes() + Math.max(options.snapshotBytes(), newest.sizeBytes());
+        boolean onlyCopy = kept.size() < KEPT && !catalog.hasOrigin(); // as after an import
+        dueBytes = onlyCopy ? 0 : newest.logBytes() + Math.max(options.snapshotBytes(), newest.sizeBytes());
         phase = Phase.PRUNE;
     }
 

@@ -11,6 +11,7 @@ import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.MemberReport;
 import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.text.JsonWriter;
 import dev.quorate.transport.http.route.Handler;
@@ -82,8 +83,11 @@ public final class StatusRoutes implements RouteSet {
                 .common(caller -> services.health().problems()));
         Map<String, Handler> routes = reports.routes(caller -> problems.get());
         Handler alive = get(request -> CompletableFuture.completedFuture(Page.text(200, "ok\n")));
-        Handler waiting = get(request -> CompletableFuture.completedFuture(
-                Page.error(503, "the member has not joined its cluster; see /problems")));
+        Supplier<Page> unready = () -> Page.error(
+                503,
+                ProblemCode.databaseFault(problems.get()).orElse("the member is starting, and has not joined yet")
+                        + "; see /problems");
+        Handler waiting = get(request -> CompletableFuture.supplyAsync(unready, reports.pool()));
         routes.putAll(Map.of("/livez", alive, "/readyz", waiting, "/health", waiting));
         Health.LIVE.forEach(name -> routes.put("/livez/" + name, alive));
         Health.READY.forEach(name -> routes.put("/readyz/" + name, waiting));

@@ -42,6 +42,17 @@ function keyMemory(metrics) {
   return [card("Memory of keys", `${size(used)} of ${size(limit)}`, h("meter", limits), "key index and leases")];
 }
 
+/** The database that holds the log, if there is one. @param {Metrics | undefined} metrics */
+function database(metrics) {
+  const [up, lag, losses, bytes, standby] = ["up", "lag_seconds", "losses_total", "size_bytes", "synchronous_standby"]
+    .map((name) => select(metrics, `quorate_database_${name}`)[0]?.value);
+  if (!Number.isFinite(up)) return [];
+  return [
+    card("Database", up ? "Available" : "Unavailable", `caught up ${number(Math.floor(lag))} s ago; losses: ${number(losses)}`),
+    card("Tables", Number.isFinite(bytes) ? size(bytes) : "Unknown", `synchronous standby: ${["no", "yes"][standby] ?? "unknown"}`),
+  ];
+}
+
 /** @param {Status} status @param {Member[]} members @param {Metrics | undefined} metrics */
 function summary(status, members, metrics) {
   const [used, quota] = [Number(status.dbSize ?? 0), Number(status.dbSizeQuota ?? 0)];
@@ -55,6 +66,7 @@ function summary(status, members, metrics) {
     card("Size", quota > 0 ? `${size(used)} of ${size(quota)}` : `${size(used)}, no quota`,
       quota > 0 ? h("meter", limits) : "", `${size(Number(status.dbSizeInUse ?? 0))} in use`),
     ...keyMemory(metrics),
+    ...database(metrics),
   ];
 }
 

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.shared.log;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.raft.spi.SharedLog.Position;
+import dev.quorate.raft.spi.SharedLog.StoredSnapshot;
+import java.io.InputStream;
+import org.apiguardian.api.API;
+
+/**
+ * The beginning of a log whose store was imported.
+ *
+ * @param position of its first row, which is never folded
+ */
+@API(status = API.Status.INTERNAL)
+public record ImportedLog(Position position) {
+    /** Returns the content of the snapshot at that row, from the content of a replica. */
+    public InputStream content(InputStream replica, long revision, long quotaBytes, long clockMicros) {
+        return Fields.prefix(
+                Fold.ofImport(position, revision, quotaBytes, clockMicros).encode(), replica);
+    }
+
+    /** @param digest results if the parts follow the position like rows */
+    public StoredSnapshot snapshot(long id, long sizeBytes, Position digest) {
+        Bytes manifest = new Manifest(0, sizeBytes, digest.link()).encode();
+        return new StoredSnapshot(id, position, (int) (digest.row() - position.row()), manifest);
+    }
+}
