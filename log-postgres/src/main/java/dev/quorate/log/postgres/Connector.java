@@ -39,13 +39,46 @@ interface Connector {
     static Connector of(String address, Properties settings, @Nullable Path passwordFile) {
         String[] parts = address.split("/", -1); // jdbc:postgresql://HOSTS/DATABASE
         List<String> hosts = Arrays.asList(parts[2].split(",", -1));
+        if (hosts.size() == 1) {
+            return inOrder(address, settings, passwordFile);
+        }
+        Properties brief = (Properties) settings.clone();
+        brief.setProperty("connectTimeout", "1");
+        brief.setProperty("socketTimeout", "1");
+        List<Connector> singles = new ArrayList<>();
+        for (String host : hosts) {
+            parts[2] = host;
+            singles.add(inOrder(String.join("/", parts), brief, passwordFile));
+        }
         List<Connector> rotations = new ArrayList<>();
         while (rotations.size() < hosts.size()) {
             parts[2] = String.join(",", hosts);
-            rotations.add(inOrder(String.join("/", parts), settings, passwordFile));
+            Connector all = inOrder(String.join("/", parts), settings, passwordFile);
+            rotations.add(() -> openOrExplain(all, singles));
             Collections.rotate(hosts, -1);
         }
         return new Hosts(rotations);
+    }
+
+    /** The driver reports only the last host's failure. If that host is down or a standby, another has the cause. */
+    private static Connection openOrExplain(Connector all, List<Connector> singles) throws SQLException {
+        SharedLogException failure;
+        try {
+            return all.open();
+        } catch (SharedLogException e) {
+            failure = e;
+        }
+        for (Connector single : singles) {
+            if (!List.of(Failures.REACH, Failures.PROMOTE).contains(failure.remedy())) {
+                break;
+            }
+            try {
+                return single.open();
+            } catch (SharedLogException e) {
+                failure = e.remedy().equals(Failures.REACH) ? failure : e;
+            }
+        }
+        throw failure;
     }
 
     private static Connector inOrder(String address, Properties settings, @Nullable Path passwordFile) {

@@ -23,6 +23,8 @@ final class Failures {
             "check the database's synchronous standby and its disk. If that standby was promoted, stop the former primary, or let the URL lead only to the new one";
     static final String PRIMARY = "let the URL lead to the writable primary, or list all servers in it";
     static final String REACH = "check that the database is running, and that its host and port are reachable";
+    static final String PROMOTE =
+            "only standbys answer: start the primary, or let the URL reach it. If it is lost, make sure that it stays down, and promote a standby";
     static final String SUPPORTED = "use PostgreSQL 14 or later";
 
     /** The pattern matches the start of "SQLSTATE message". PgBouncer has the state 08P01 for all its errors. */
@@ -73,6 +75,7 @@ final class Failures {
                     Kind.UNAVAILABLE,
                     "raise the connection limit, so that each instance can open four connections"),
             new Rule("53", Kind.UNAVAILABLE, "give the database more disk space or memory"),
+            new Rule("08001 .*targetServerType", Kind.UNAVAILABLE, PROMOTE),
             new Rule("08|57P", Kind.UNAVAILABLE, REACH));
 
     private Failures() {}

@@ -145,6 +145,16 @@ class FailoverTest {
     }
 
     @Test
+    void reportsTheCauseOfAnEarlierHostIfTheLastOneIsDown() {
+        try (TestPostgres standby = server.standby(false)) {
+            standby.stop();
+            String url = database.at(standby.port()).url().replace("@", "wrong@127.0.0.1:" + server.port() + ",");
+
+            assertThat(failure(Kind.REJECTED, clients.of(url).open())).contains("password authentication failed");
+        }
+    }
+
+    @Test
     void worksOnAServerThatHidesItsTimeline() {
         database.as("postgres").sql("REVOKE EXECUTE ON FUNCTION pg_control_system FROM PUBLIC");
 
@@ -162,6 +172,8 @@ class FailoverTest {
                             Kind.REJECTED,
                             clients.of(database.at(standby.port()).url()).open()))
                     .contains("standby", "primary");
+            String standbys = database.at(standby.port()).url().replace("@", "@localhost:" + standby.port() + ",");
+            assertThat(failure(Kind.UNAVAILABLE, clients.of(standbys).open())).contains("promote a standby");
             await(clients.of(database.url().replace("@", "@127.0.0.1:" + standby.port() + ","))
                     .open());
             source.setUrl(database.at(standby.port()).jdbcUrl());
