@@ -78,8 +78,9 @@ final class Agreement {
 
     private String choose() {
         return findings.database
-                ? "check that the URLs of all instances lead to one primary. Then "
-                        + ProblemCode.DATABASE_DIFFERS.remedy()
+                ? "first save a snapshot of each instance, since an instance discards its data when it changes servers."
+                        + " Compare them, stop the instances with the wrong data, and let all URLs lead to one primary."
+                        + " If they already did, start new instances only after the others have logged two snapshots"
                 : CHOOSE;
     }
 

@@ -104,6 +104,34 @@ class DiagnosisTest {
     }
 
     @Test
+    void advisesSnapshotsBeforeInstancesOfTwoPrimariesDiscardTheirData() {
+        List<Source> sources = new ArrayList<>();
+        for (int id = 1; id <= 2; id++) {
+            Member only = new Member(id, "m" + id, List.of(), List.of("http://h" + id + ":1"), false);
+            sources.add(new Source(
+                    "h" + id + ":1",
+                    true,
+                    "",
+                    statusOf(id),
+                    List.of(only),
+                    null,
+                    0,
+                    Samples.parse("quorate_database_up 1\n"),
+                    "",
+                    List.of(),
+                    new HashMap<>(),
+                    9,
+                    List.of()));
+        }
+        Findings findings = Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW));
+        assertThat(findings.problems.keySet())
+                .extracting(Findings.Finding::remedy)
+                .singleElement()
+                .asString()
+                .containsSubsequence("save a snapshot", "one primary");
+    }
+
+    @Test
     void aLateAnswerIsUnknownAndNoFaultOfTheCluster() {
         Findings findings = findingsOf(
                 Map.of(Check.QUORUM, Source.LATE, Check.TASKS, Source.LATE, Check.SETTINGS, "status 403"),
