@@ -107,7 +107,13 @@ final class SharedConsensusTest extends ConsensusContract implements Clock {
         FakeDatabase.Tables tables = database.tables();
         assertThat(tables.parts).isNotEmpty();
         tables.parts.clear();
+        Instance late = new Instance(MEMBERS + 1);
+        instances.add(late);
+        late.log.start();
+        idle(5);
+        assertThat(late.log.problems()).anyMatch(problem -> problem.remedy().contains("replace deleted snapshots"));
         idle(80);
+        assertThat(late.log.ready()).isCompleted();
         assertThat(tables.snapshots.values()).isNotEmpty().allMatch(tables::isComplete);
     }
 

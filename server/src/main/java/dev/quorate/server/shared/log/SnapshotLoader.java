@@ -2,6 +2,7 @@
 package dev.quorate.server.shared.log;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLog.Catalog;
@@ -83,8 +84,11 @@ final class SnapshotLoader {
         }
         if (!catalog.hasOrigin()) {
             failed.clear();
-            throw Batch.corrupt(
-                    "the log is truncated, and the database has no intact snapshot from which it continues");
+            throw new SharedLogException(
+                    SharedLogException.Kind.UNUSABLE,
+                    "the log is truncated, and the database has no intact snapshot from which it continues",
+                    "running instances begin to replace deleted snapshots within a minute. If none logs that, "
+                            + ProblemCode.DATABASE_UNUSABLE.remedy());
         }
         host.loading(catalog.server(), Position.ORIGIN);
         install(new ByteArrayInputStream(emptyStore));
