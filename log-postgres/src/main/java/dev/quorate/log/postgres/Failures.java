@@ -66,7 +66,7 @@ final class Failures {
             new Rule(
                     "QS004",
                     Kind.UNUSABLE,
-                    "stop that server, and let the URL lead to the current primary; start no instance until then. If you have restored it on purpose, save the later writes with \"quoratectl snapshot save\", and restart all instances"),
+                    "stop that server, and let the URL lead to the current primary; start no instance until then. If you have restored it on purpose, save the later writes with \"quoratectl snapshot save\" from each instance, keep the highest revision, and restart all instances"),
             new Rule("QW001", Kind.UNAVAILABLE, STANDBY),
             new Rule("QW002|40", Kind.UNAVAILABLE, "a retry is enough, which an instance makes by itself"),
             new Rule("55P03", Kind.UNAVAILABLE, "end the transaction that holds the lock"),
