@@ -121,6 +121,9 @@ public final class FakeMember implements AutoCloseable, Health {
                     if (method.getReturnType() == MemoryBudget.class) {
                         return memory;
                     }
+                    if (method.getName().equals("renewalsAtOnce")) {
+                        return 1;
+                    }
                     if (method.getName().equals("within")) {
                         return proxy;
                     }
