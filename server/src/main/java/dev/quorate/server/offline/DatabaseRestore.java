@@ -46,10 +46,18 @@ public record DatabaseRestore(DatabaseFlags flags, boolean skipHashCheck, long b
     private static final String WRITTEN =
             "the store in this schema has been written, by an instance or another restore, and is left unchanged. Restore into an unused --database-schema, before any instance starts on it";
 
-    /** @param quotaBytes the least quota of the store, unless an instance sets one */
+    /**
+     * What was restored.
+     *
+     * @param quotaBytes the least quota of the store, unless an instance sets one
+     */
     public record Result(String database, int keys, long revision, long quotaBytes) {}
 
-    /** @param progress receives the finished share of the upload and its verification */
+    /**
+     * Restores the file.
+     *
+     * @param progress receives the finished share of the upload and its verification
+     */
     public Result run(Path snapshot, DoubleConsumer progress) throws IOException {
         LogDatabase database =
                 flags.addTo(Adapters.INSTALLED).passed(LogDatabase.class).orElseThrow();

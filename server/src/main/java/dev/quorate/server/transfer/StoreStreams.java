@@ -37,7 +37,11 @@ public final class StoreStreams {
         return new EncodedRows(buckets, estimatedBytes, failure -> {});
     }
 
-    /** @param mark for the engine's batches. Unlike the index of the snapshot, it never decreases */
+    /**
+     * Replaces all rows of a store.
+     *
+     * @param mark for the engine's batches. Unlike the index of the snapshot, it never decreases
+     */
     public static void install(InputStream content, StorageEngine engine, SnapshotMark snapshot, long mark) {
         RowStream.Reader rows = new RowStream.Reader(content);
         StoreReplacement replacement = StoreReplacement.begin(engine, snapshot, mark, bytes -> {});

@@ -20,7 +20,11 @@ public record ImportedLog(Position position) {
                 Fold.ofImport(position, revision, quotaBytes, clockMicros).encode(), replica);
     }
 
-    /** @param digest results if the parts follow the position like rows */
+    /**
+     * Describes the uploaded snapshot.
+     *
+     * @param digest results if the parts follow the position like rows
+     */
     public StoredSnapshot snapshot(long id, long sizeBytes, Position digest) {
         Bytes manifest = new Manifest(0, sizeBytes, digest.link()).encode();
         return new StoredSnapshot(id, position, (int) (digest.row() - position.row()), manifest);
