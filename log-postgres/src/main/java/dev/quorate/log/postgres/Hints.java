@@ -11,7 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends and receives the numbers of new rows. Failures are only retried: polling is correct, and reports outages. */
 final class Hints {
-    private static final int PAUSE_MILLIS = 5;
+    /**
+     * A notification wakes every instance, and costs more than an append. So the pause after it grows with the load.
+     */
+    private static final int PAUSE_MILLIS_MIN = 2;
+
+    private static final int PAUSE_MILLIS_MAX = 50;
+    private static final int BYTES_PER_PAUSE_MILLI = 100;
     private static final int RETRY_MILLIS = 1000;
     private static final int POOLED_RETRY_MILLIS = 300_000;
 
@@ -28,6 +34,8 @@ final class Hints {
     /** The latest row to announce; 0 if no notification is being sent, and its pause is over. */
     private final AtomicLong latest = new AtomicLong();
 
+    private final AtomicLong unannouncedBytes = new AtomicLong();
+
     private volatile @Nullable LongConsumer receiver;
 
     /**
@@ -43,7 +51,8 @@ final class Hints {
         this.waitMillis = waitMillis;
     }
 
-    void announce(long row) {
+    void announce(long row, int bytes) {
+        unannouncedBytes.addAndGet(bytes);
         if (latest.getAndSet(row) == 0) {
             send();
         }
@@ -51,8 +60,10 @@ final class Hints {
 
     private void send() {
         long row = latest.get();
+        int pause = (int)
+                Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN + unannouncedBytes.getAndSet(0) / BYTES_PER_PAUSE_MILLI);
         sender.submit(session -> session.query(NOTIFY, result -> true, channel, Long.toString(row)))
-                .whenComplete((sent, failure) -> after(failure == null ? PAUSE_MILLIS : RETRY_MILLIS, () -> {
+                .whenComplete((sent, failure) -> after(failure == null ? pause : RETRY_MILLIS, () -> {
                     if (failure != null || !latest.compareAndSet(row, 0)) {
                         send();
                     }

@@ -109,7 +109,7 @@ final class PostgresLog implements SharedLog {
             }
             Hints active = hints;
             if (announce && active != null) {
-                active.announce(own);
+                active.announce(own, data.length());
             }
             return tail(result, rows, own);
         };
