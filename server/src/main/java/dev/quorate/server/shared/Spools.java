@@ -28,6 +28,7 @@ final class Spools {
         }
 
         @Override
+        @SuppressWarnings("JdkObsolete") // SequenceInputStream takes nothing else
         public InputStream open() {
             return new SequenceInputStream(new Enumeration<InputStream>() {
                 @Override

@@ -32,7 +32,11 @@ public interface StartupHost extends FeatureHost {
     @Nullable
     PeerTls peerTls();
 
-    /** @param syncs whether the engine's commits must survive a crash of the machine */
+    /**
+     * Returns what a storage engine needs of the process.
+     *
+     * @param syncs whether the engine's commits must survive a crash of the machine
+     */
     EngineContext engineContext(boolean syncs);
 
     /** Opens the audit log, so it is called after the data directory was created. */
