@@ -57,7 +57,7 @@ final class SharedConnection implements SharedLog {
         database = world.database;
     }
 
-    /** Returns whether rule 5 permits a stale answer to a request of this time, on the slowest clock. */
+    /** Returns whether a request of this time may get a stale answer, on the slowest clock. */
     boolean trustsDeposed(long nanos) {
         return confirmedBy != null
                 && !confirmedBy.equals(database.primary)
