@@ -53,7 +53,7 @@ public interface Quorate extends AutoCloseable {
      *   <li>{@code file:data?storage=rocksdb} starts a member with a data directory, and needs that artifact too.
      *   <li>{@code jdbc:postgresql://db/app?user=app} or {@code postgres://app@db/app} starts an instance of the store
      *       in that database, and waits while it is unreachable. It also needs {@code quorate-log-postgres}. Parameters
-     *       that name a flag of the server configure the instance, and the others the driver.
+     *       that name a flag of the server configure the instance, and all other parameters configure the driver.
      *   <li>{@code https://a:2379,https://b:2379}, or {@code http}, is a cluster of Quorate or of etcd 3.5 and later.
      *       It needs {@code quorate-client}, and connects with the first call.
      * </ul>

@@ -114,7 +114,7 @@ public final class AuthStore implements AuthCommand.Target {
         }
     }
 
-    /** Raises the auth revision to at least a number, which outdates all signed tokens. */
+    /** Raises the auth revision to at least a number, which outdates all JWTs. */
     public void raiseRevision(long least, WriteBatch batch) {
         state = state.withRevision(Math.max(state.revision(), least - 1));
         commitRevision(batch);

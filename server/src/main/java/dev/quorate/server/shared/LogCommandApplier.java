@@ -14,7 +14,7 @@ import dev.quorate.server.replication.AppliedWithFailureException;
 import dev.quorate.server.shared.log.Fields;
 import dev.quorate.server.shared.log.LogCommand;
 
-/** Applies the {@linkplain LogCommand commands of a shared log}, and passes the others on. */
+/** Applies the {@linkplain LogCommand commands of a shared log}, and passes all other commands on. */
 record LogCommandApplier(CommandStage next, MemberState state, LeaseTimers leases, Metrics.Counter expiries)
         implements CommandStage {
     /** The step of a raise if the database's clock is not ahead of the revision. */

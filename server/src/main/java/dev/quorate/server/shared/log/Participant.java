@@ -315,8 +315,8 @@ final class Participant implements SnapshotLoader.Host {
     private void appended(long tookNanos) {
         boolean outage = tookNanos > OUTAGE_NANOS;
         if (outage) {
-            // A new leader may not have seen the outage. If the leader has stayed in contact, it was only this
-            // instance's.
+            // A new leader may not have seen the outage. If the leader has kept writing, only this instance was
+            // disconnected.
             boolean leaderFailed = fold.term != appendedTerm || presence.isLeaderSilent(loop.now());
             outageDue |= serving && (leads() || (leaderFailed && appends.failure() != null));
             presence.excuseAll(loop.now());

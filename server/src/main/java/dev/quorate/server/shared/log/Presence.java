@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** What this instance has observed of the others: their silence, and their sums. No safety rests on its timeouts. */
+/** When each other instance has last written, and whether its checksum differs. No safety rests on its timeouts. */
 final class Presence {
     private static final long TAKEOVER_NANOS = 5 * Loop.SECOND;
     private static final long DROP_NANOS = 30 * Loop.SECOND;
@@ -31,7 +31,7 @@ final class Presence {
         seenNanos.put(id, now);
     }
 
-    /** Forgets all silence, since the others could not write either. */
+    /** Restarts all timeouts, since no other instance could write either. */
     void excuseAll(long now) {
         fold.instances.keySet().forEach(id -> seen(id, now));
     }
