@@ -13,6 +13,7 @@ import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Program;
 import dev.quorate.ctl.offline.OfflineCommands;
 import dev.quorate.ctl.recipe.RecipeCommands;
+import dev.quorate.ctl.rollback.RollbackCommand;
 import dev.quorate.ctl.session.GlobalFlags;
 import dev.quorate.ctl.shell.ShellCommand;
 import dev.quorate.ctl.tool.CompleteCommand;
@@ -102,6 +103,7 @@ public final class Programs {
                     "Cluster maintenance commands",
                     List.of(DoctorCommand.create(), OfflineCommands.recovery(), OfflineCommands.liftVerdict()));
             add(root, "Browse, export and import commands", BrowseCommands.all());
+            add(root, "Browse, export and import commands", List.of(RollbackCommand.create()));
             add(
                     root,
                     "Offline commands",

@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * the length and the bytes of each key and value. On POSIX systems the file has no name, so a killed process leaves
  * nothing behind.
  */
-final class Batches implements AutoCloseable {
+@API(status = API.Status.INTERNAL)
+public final class Batches implements AutoCloseable {
     private static final int OBJECT_BYTES = 128;
 
     private final Path folder;
@@ -64,7 +66,7 @@ final class Batches implements AutoCloseable {
         inFile++;
     }
 
-    static void write(DataOutputStream out, Bytes bytes) throws IOException {
+    public static void write(DataOutputStream out, Bytes bytes) throws IOException {
         out.writeInt(bytes.length());
         bytes.writeTo(out);
     }
@@ -85,7 +87,7 @@ final class Batches implements AutoCloseable {
         }
     }
 
-    static Bytes read(DataInputStream in) throws IOException {
+    public static Bytes read(DataInputStream in) throws IOException {
         byte[] bytes = new byte[in.readInt()];
         in.readFully(bytes);
         return Bytes.wrap(bytes);

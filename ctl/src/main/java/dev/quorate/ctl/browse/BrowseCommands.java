@@ -5,7 +5,7 @@ import dev.quorate.ctl.line.Command;
 import java.util.List;
 import org.apiguardian.api.API;
 
-/** Commands that browse, export, import and roll back keys. */
+/** Commands that browse, export and import keys. */
 @API(status = API.Status.INTERNAL)
 public final class BrowseCommands {
     private BrowseCommands() {}
@@ -16,7 +16,6 @@ public final class BrowseCommands {
                 DuCommand.create(),
                 HistoryCommand.create(),
                 ExportCommand.create(),
-                ImportCommand.create(),
-                RollbackCommand.create());
+                ImportCommand.create());
     }
 }

@@ -25,10 +25,12 @@ import dev.quorate.ctl.text.Numbers;
 import dev.quorate.ctl.text.Quoted;
 import java.util.List;
 import java.util.Locale;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** {@code du}: prints the prefixes whose keys and values take the most bytes. */
-final class DuCommand {
+@API(status = API.Status.INTERNAL)
+public final class DuCommand {
     private static final String LINE = "%8s %10s  %s";
 
     private DuCommand() {}
@@ -114,7 +116,7 @@ final class DuCommand {
     }
 
     /** Quotes a key or prefix that would otherwise be invisible, control the terminal, or look like the total. */
-    static String shown(Bytes prefix) {
+    public static String shown(Bytes prefix) {
         String text = prefix.toUtf8();
         String quoted = Quoted.of(prefix);
         return quoted.equals('"' + text + '"') && !text.contains(" ") ? text : quoted;

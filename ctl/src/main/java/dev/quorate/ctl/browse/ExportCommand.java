@@ -98,12 +98,12 @@ final class ExportCommand {
         boolean skipLeased = arguments.bool("skip-leased");
         KeySource keys = KeySource.open(
                 arguments, console, () -> Session.of(arguments, console).timedCalls(), range);
-        if (keys.head == null) {
+        if (keys.head() == null) {
             console.err().println("warning: " + keys.whyEmpty());
         }
         Progress progress = new Progress(console, "export");
-        for (long done = 1; keys.head != null; progress.update(done++, keys.total)) {
-            KeyValue each = keys.take(keys.head.key());
+        for (long done = 1; keys.head() != null; progress.update(done++, keys.total)) {
+            KeyValue each = keys.take(keys.head().key());
             leased += each.lease() == 0 ? 0 : 1;
             if (each.lease() == 0 || !skipLeased) {
                 writer.accept(each);

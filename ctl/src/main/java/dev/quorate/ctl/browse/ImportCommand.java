@@ -32,10 +32,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** {@code import}: checks all of standard input, and then stores its keys in transactions. */
-final class ImportCommand {
+@API(status = API.Status.INTERNAL)
+public final class ImportCommand {
     private static final int OPERATIONS_MAX = 128;
     private static final int BYTES_MAX = 1 << 20;
     private static final int MEMORY_BYTES_MAX = 16 << 20;
@@ -201,7 +203,7 @@ final class ImportCommand {
                 if (!reads.isEmpty()) {
                     for (var found : client.txn(new TxnRequest(List.of(), reads, List.of()))
                             .responses()) {
-                        ((RangeResponse) found).kvs().forEach(kv -> old.put(kv.key(), Rollback.stored(kv)));
+                        ((RangeResponse) found).kvs().forEach(kv -> old.put(kv.key(), SpaceCheck.stored(kv)));
                     }
                 }
                 for (PutRequest put : puts) {
@@ -243,14 +245,14 @@ final class ImportCommand {
     }
 
     /** Returns whether the size of a request can be the cause of a failure. */
-    static boolean isLimit(EtcdException e) {
+    public static boolean isLimit(EtcdException e) {
         boolean executed =
                 Objects.equals(e.getMessage(), ResponseMemory.droppedFailure().getMessage());
         return !executed && (e.code() == StatusCode.INVALID_ARGUMENT || e.code() == StatusCode.RESOURCE_EXHAUSTED);
     }
 
     /** Returns whether a failed request is over. After another failure, such as a timeout, it may still be applied. */
-    static boolean isRejection(EtcdException e) {
+    public static boolean isRejection(EtcdException e) {
         return isLimit(e) || e.code() == StatusCode.FAILED_PRECONDITION || e.code() == StatusCode.PERMISSION_DENIED;
     }
 

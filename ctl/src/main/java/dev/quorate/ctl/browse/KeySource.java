@@ -14,20 +14,22 @@ import dev.quorate.server.offline.BackupFetch;
 import dev.quorate.server.offline.SnapshotKeys;
 import java.nio.file.Path;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** Keys of a cluster or a snapshot file at one revision, in key order. */
-final class KeySource {
-    static final Flag REVISION = Flag.number("rev", 0, "revision at which to read the keys");
-    static final Flag SNAPSHOT = Flag.string("snapshot", "", "snapshot or backup file from which to read the keys");
+@API(status = API.Status.INTERNAL)
+public final class KeySource {
+    public static final Flag REVISION = Flag.number("rev", 0, "revision at which to read the keys");
+    public static final Flag SNAPSHOT =
+            Flag.string("snapshot", "", "snapshot or backup file from which to read the keys");
 
     private final Supplier<@Nullable KeyValue> rest;
     private final @Nullable SnapshotKeys snapshot;
     /** Number of keys; 0 if it is unknown. */
     final long total;
-    /** Smallest unread key; null after the last one. */
-    @Nullable
-    KeyValue head;
+
+    private @Nullable KeyValue head;
 
     private KeySource(Supplier<@Nullable KeyValue> rest, long total, @Nullable SnapshotKeys snapshot) {
         this.snapshot = snapshot;
@@ -36,12 +38,12 @@ final class KeySource {
         this.head = rest.get();
     }
 
-    static KeySource of(PagedRange pages) {
+    public static KeySource of(PagedRange pages) {
         return new KeySource(pages::next, pages.total(), null);
     }
 
     /** Opens the source that {@link #REVISION} and {@link #SNAPSHOT} select. A snapshot needs no client. */
-    static KeySource open(Arguments arguments, Console console, Supplier<Client> client, KeyRange range) {
+    public static KeySource open(Arguments arguments, Console console, Supplier<Client> client, KeyRange range) {
         long revision = arguments.number("rev");
         if (arguments.isSet("rev") && revision <= 0) { // 0 is often the result of a failed calculation
             throw ExitException.badArguments("`--rev` must be at least 1");
@@ -59,8 +61,13 @@ final class KeySource {
         return new KeySource(keys::next, 0, keys);
     }
 
+    /** Returns the smallest unread key; null after the last one. */
+    public @Nullable KeyValue head() {
+        return head;
+    }
+
     /** Explains that the source has no key, and says where deleted keys may be. */
-    String whyEmpty() {
+    public String whyEmpty() {
         if (snapshot == null) {
             return "no key has this prefix; to find deleted keys, run 'history --prefix', and pass an earlier revision to --rev";
         }
@@ -72,12 +79,12 @@ final class KeySource {
                                 + ", or an earlier one");
     }
 
-    static KeyValue missing(Bytes key) {
+    public static KeyValue missing(Bytes key) {
         return new KeyValue(key, 0, 0, 0, Bytes.EMPTY, 0);
     }
 
     /** Advances beyond a key, and returns it. A key that does not exist has version 0. */
-    KeyValue take(Bytes key) {
+    public KeyValue take(Bytes key) {
         KeyValue found = missing(key);
         for (; head != null && head.key().compareTo(key) <= 0; head = rest.get()) {
             found = head.key().equals(key) ? head : found;

@@ -4,6 +4,7 @@ package dev.quorate.ctl.browse;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.StatusResponse;
 import dev.quorate.api.problem.StoreSpace;
 import dev.quorate.api.text.FailureText;
@@ -18,14 +19,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sums the writes of a command, and compares them with the quotas before the first one is sent. A write that exceeds
  * the store's quota raises the alarm NOSPACE, which stops the writes of all clients.
  */
-final class SpaceCheck {
-    static final Flag IGNORE = Flag.bool("ignore-quotas", "write even if the keys do not seem to fit the quotas");
+@API(status = API.Status.INTERNAL)
+public final class SpaceCheck {
+    public static final Flag IGNORE =
+            Flag.bool("ignore-quotas", "write even if the keys do not seem to fit the quotas");
     /** Size of a key that does not exist. */
     static final long MISSING = 0;
 
@@ -45,13 +49,13 @@ final class SpaceCheck {
     private long transaction;
 
     /** Reason why the writes do not fit, with its remedy. The commands are empty if no command helps. */
-    record Shortage(String cause, String remedy, String commands) {
-        boolean compacts() {
+    public record Shortage(String cause, String remedy, String commands) {
+        public boolean compacts() {
             return commands.contains("quoratectl compact");
         }
 
         /** Returns the text with its commands. {@code next} is the command that then writes the keys, or empty. */
-        String advice(String next) {
+        public String advice(String next) {
             String all = commands + (commands.isEmpty() || next.isEmpty() ? "" : " && ") + next;
             return cause + ". " + remedy
                     + (all.isEmpty() ? "" : (commands.isEmpty() ? ", and then run `" : ", run `") + all + "`");
@@ -68,7 +72,7 @@ final class SpaceCheck {
         boolean large;
     }
 
-    SpaceCheck(Session session, Client client, Console console) {
+    public SpaceCheck(Session session, Client client, Console console) {
         this.session = session;
         this.client = client;
         this.console = console;
@@ -85,8 +89,15 @@ final class SpaceCheck {
                 .toList();
     }
 
+    /** Returns the bytes of key and value, or {@link #MISSING} if the key does not exist. */
+    public static long stored(KeyValue state) {
+        return state.version() != 0
+                ? (long) state.key().length() + state.value().length()
+                : MISSING;
+    }
+
     /** Counts a write. {@code before} and {@code after} are the bytes of key and value, or {@link #MISSING}. */
-    void add(Bytes key, long before, long after) {
+    public void add(Bytes key, long before, long after) {
         if (after != MISSING) {
             // bbolt needs the most space: it fills pages to 90 %, with at least two rows, and rounds up to whole pages.
             long row = after + ROW_BYTES;
@@ -108,12 +119,12 @@ final class SpaceCheck {
         }
     }
 
-    void endTransaction() {
+    public void endTransaction() {
         transaction++;
     }
 
     /** Returns the estimated growth of the store, with 5 % for the engine's inner pages. */
-    long bytes() {
+    public long bytes() {
         return storeBytes + storeBytes / 20;
     }
 
@@ -122,8 +133,7 @@ final class SpaceCheck {
      *
      * @param rehearsedBytes size of a put that the command lets the server check, but does not execute
      */
-    @Nullable
-    Shortage shortage(long rehearsedBytes) {
+    public @Nullable Shortage shortage(long rehearsedBytes) {
         for (Quota quota : quotas.usage(prefixes.keySet())) {
             Growth growth = prefixes.getOrDefault(quota.prefix(), new Growth());
             long keys = Math.max(growth.keysPeak, growth.keys);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * Commands that etcdctl does not have: {@code tree}, {@code du}, {@code history}, {@code export}, {@code import} and
- * {@code rollback}.
+ * Commands that etcdctl does not have: {@code tree}, {@code du}, {@code history}, {@code export} and {@code import}.
  *
  * <p>Starting point: {@link dev.quorate.ctl.browse.BrowseCommands}.
  */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.ctl.browse;
+package dev.quorate.ctl.rollback;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
@@ -7,6 +7,8 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.text.ShellText;
+import dev.quorate.ctl.browse.KeySource;
+import dev.quorate.ctl.browse.SpaceCheck;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.client.PagedRange;
@@ -22,10 +24,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** {@code rollback}: returns keys to an earlier state, by ordinary writes. */
-final class RollbackCommand {
+@API(status = API.Status.INTERNAL)
+public final class RollbackCommand {
     private static final String DOUBTFUL = "include-doubtful";
 
     private final Arguments arguments;
@@ -38,7 +42,7 @@ final class RollbackCommand {
         this.mode = new Rollback.Mode(!arguments.bool("yes"), arguments.isSet("undo"), arguments.bool(DOUBTFUL));
     }
 
-    static Command create() {
+    public static Command create() {
         return new Command("rollback <key>", "Returns keys to their state at a revision or in a snapshot")
                 .description("""
                     Returns keys to their state at a revision or in a snapshot. Without --yes, it only lists the keys
@@ -123,7 +127,7 @@ final class RollbackCommand {
         // Verifying a snapshot takes time, in which the current revision could be compacted.
         KeySource source = KeySource.open(arguments, console, () -> client, range);
         PagedRange current = new PagedRange(client, range, false);
-        boolean noOldKey = source.head == null;
+        boolean noOldKey = source.head() == null;
         if (noOldKey && arguments.isSet("snapshot") && arguments.bool("prefix")) {
             throw failure(source.whyEmpty());
         }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.ctl.browse;
+package dev.quorate.ctl.rollback;
 
-import dev.quorate.ctl.browse.Plan.Change;
+import dev.quorate.ctl.rollback.Plan.Change;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.ctl.browse;
+package dev.quorate.ctl.rollback;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

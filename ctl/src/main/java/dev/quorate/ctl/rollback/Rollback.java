@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.ctl.browse;
+package dev.quorate.ctl.rollback;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
@@ -17,14 +17,18 @@ import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
-import dev.quorate.ctl.browse.Journal.Direction;
-import dev.quorate.ctl.browse.Plan.Change;
+import dev.quorate.ctl.browse.DuCommand;
+import dev.quorate.ctl.browse.ImportCommand;
+import dev.quorate.ctl.browse.KeySource;
+import dev.quorate.ctl.browse.SpaceCheck;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.client.PagedRange;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Progress;
+import dev.quorate.ctl.rollback.Journal.Direction;
+import dev.quorate.ctl.rollback.Plan.Change;
 import dev.quorate.ctl.session.Session;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -105,10 +109,12 @@ final class Rollback {
     void compare(KeySource source, boolean onlyDeleted, boolean withLeases, Plan.Sink plan) throws IOException {
         KeySource now = KeySource.of(current);
         Progress progress = new Progress(console, "compare");
-        for (long done = 0; source.head != null || now.head != null; progress.update(++done, 0)) {
-            boolean first = now.head == null
-                    || (source.head != null && source.head.key().compareTo(now.head.key()) < 0);
-            Bytes key = Objects.requireNonNull(first ? source.head : now.head).key();
+        for (long done = 0; source.head() != null || now.head() != null; progress.update(++done, 0)) {
+            boolean first = now.head() == null
+                    || (source.head() != null
+                            && source.head().key().compareTo(now.head().key()) < 0);
+            Bytes key =
+                    Objects.requireNonNull(first ? source.head() : now.head()).key();
             Change change = new Change(planned, now.take(key), source.take(key));
             if (looksSame(change.before(), change.after()) || (onlyDeleted && exists(change.before()))) {
                 alreadyBack |= looksSame(change.before(), change.after())
@@ -242,7 +248,7 @@ final class Rollback {
         if (startsBatch(change)) {
             space.endTransaction();
         }
-        space.add(change.after().key(), stored(change.before()), stored(change.after()));
+        space.add(change.after().key(), SpaceCheck.stored(change.before()), SpaceCheck.stored(change.after()));
         if (largest == null || size(change.after()) > size(largest.after())) {
             largest = change;
         }
@@ -267,18 +273,13 @@ final class Rollback {
         return full;
     }
 
-    /** Returns the bytes that a key counts towards a quota. */
-    static long stored(KeyValue state) {
-        return exists(state) ? (long) state.key().length() + state.value().length() : SpaceCheck.MISSING;
-    }
-
     long storeBytes() {
         return space.bytes();
     }
 
     /** Returns why the selected changes do not fit the quotas, or null. */
     SpaceCheck.@Nullable Shortage shortage() {
-        return space.shortage(largestUndo == null ? 0 : stored(largestUndo.after()));
+        return space.shortage(largestUndo == null ? 0 : SpaceCheck.stored(largestUndo.after()));
     }
 
     private static long size(KeyValue state) {

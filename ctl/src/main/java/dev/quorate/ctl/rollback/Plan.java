@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.ctl.browse;
+package dev.quorate.ctl.rollback;
 
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
@@ -9,6 +9,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.ctl.browse.Batches;
 import dev.quorate.files.DurableFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
