@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * while the own one exists, so a hand-over needs no request. Further back, a key watches only itself and one key ahead,
  * so that a deletion reaches few clients however many wait.
  *
- * <p>A watcher may lag, and misses a restore behind a proxy, after which the lease may still exist. So a turn after a
- * long wait is confirmed by a read, and the key is read as often as its lease is renewed.
+ * <p>The watcher alone cannot prove that the key still exists. Its events may arrive late, so a key that becomes first
+ * after a long wait is read once more. Also, a restore of the cluster can remove the key but keep its lease, and a
+ * watcher behind a proxy does not notice the restore. So the key is read as often as its lease is renewed.
  */
 final class QueuePlace {
     /** Most keys ahead of a key that is near the front. */

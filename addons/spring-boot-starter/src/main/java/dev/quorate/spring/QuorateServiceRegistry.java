@@ -151,7 +151,8 @@ final class QuorateServiceRegistry
     }
 
     /**
-     * Retries after a failure. Only a refusal of the first attempt reaches the caller, as a mistake in the settings.
+     * Writes or deletes the key of an instance, and retries in the background if that fails. If the very first attempt
+     * fails with a permanent error, it throws instead, because the settings are probably wrong.
      */
     private synchronized void update(String name) {
         Offer offer = offers.get(name);

@@ -168,7 +168,10 @@ public final class SnapshotTransfer {
         removeObsolete();
     }
 
-    /** Raft does not report that it ignores a snapshot, but it installs none at or below the applied index. */
+    /**
+     * Deletes the received snapshots at or below the applied index, because Raft will never install them. Raft can
+     * ignore a snapshot without saying so, and its file would otherwise stay on disk.
+     */
     private void removeObsolete() {
         long index = appliedIndex;
         if (!savedIndexes.isEmpty() && savedIndexes.removeIf(saved -> saved <= index)) {

@@ -59,7 +59,7 @@ final class LogArchiver {
     private CompletableFuture<Void> upload = CompletableFuture.completedFuture(null); // the last one
     private long dueNanos; // when the next upload is due
     private String failure = ""; // of the last upload
-    private long reportedGap; // each resumption finds a gap again, until a segment follows it
+    private long reportedGap; // index of the last gap that was logged, so that the warning is not repeated
     private boolean closed;
 
     LogArchiver(BackupHost host, ArchiveCheck check, BackupLag lag) {

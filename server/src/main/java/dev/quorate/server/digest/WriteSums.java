@@ -121,7 +121,8 @@ public final class WriteSums {
                 crc.reset();
                 crc.update(data, offset, length);
                 long row = (index << 40) ^ ((long) (2 * bucket.number() + kind) << 32) ^ crc.getValue();
-                row = (row ^ (row >>> 32)) * 0x9e3779b97f4a7c15L; // or two errors could cancel each other in the sum
+                // Mix the bits before adding, so that differences in two rows are unlikely to cancel out in the sum.
+                row = (row ^ (row >>> 32)) * 0x9e3779b97f4a7c15L;
                 sum += (row ^ (row >>> 29)) * 0xbf58476d1ce4e5b9L;
             }
         }
