@@ -7,6 +7,7 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.BackupRetention.Plan;
+import dev.quorate.server.backup.RetentionVerdict.Action;
 import dev.quorate.server.backup.segment.SegmentName;
 import dev.quorate.server.backup.state.BackupContent;
 import dev.quorate.server.backup.state.KnownSnapshot;
@@ -16,6 +17,7 @@ import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,7 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
-/** Carries out the {@link BackupRetention}, and reports the backups that stay. Blocks. Not thread-safe. */
+/** Carries out the {@link BackupRetention}, and logs its verdicts. Blocks. Not thread-safe. */
 final class BackupPruner {
     private static final Logger LOG = Logs.of(BackupPruner.class);
     private static final int NAMES_MAX = 20;
@@ -59,7 +61,7 @@ final class BackupPruner {
     Plan prune(BackupRetention retention, List<Entry> listing, String verified) throws IOException {
         unrecorded.keySet().retainAll(listing.stream().map(Entry::item).collect(Collectors.toSet()));
         Plan plan = retention.plan(listing.stream().map(this::withContent).toList());
-        report(plan.kept());
+        report(plan);
         Entry latest = plan.own().stream()
                 .filter(backup -> !BackupRetention.isCorrupt(backup))
                 .findFirst()
@@ -81,13 +83,14 @@ final class BackupPruner {
                 .toList()) {
             segments.addAll(retention.expired(catalog.log(timeline, 0), remaining));
         }
-        if (!plan.early().isEmpty()) {
+        List<Entry> early = plan.having(RetentionVerdict.NO_ROOM::equals);
+        if (!early.isEmpty()) {
             LOG.atWarn()
-                    .addKeyValue("paths", names(plan.early()))
+                    .addKeyValue("paths", names(early))
                     .log("deleting recent backups, since restores or repairs have written too many, or space is short;"
                             + " their moments can no longer be restored");
         }
-        delete(segments, plan.expired(), retention);
+        delete(segments, plan, retention);
         deleteEndedTimelines(retention, remaining);
         return plan;
     }
@@ -199,7 +202,7 @@ final class BackupPruner {
     }
 
     /** A location may be immutable on purpose, so a refusal does not fail the backup. */
-    private void delete(List<SegmentName> segments, List<Entry> expired, BackupRetention retention) {
+    private void delete(List<SegmentName> segments, Plan plan, BackupRetention retention) {
         IOException refusal = null;
         try { // segments go first: without the record of their backup, nothing shows that they are this cluster's
             for (SegmentName segment : segments) {
@@ -209,10 +212,14 @@ final class BackupPruner {
             refusal = e;
         }
         boolean logStays = refusal != null;
-        for (Entry backup : expired) {
+        for (Entry backup : plan.expired()) {
             try {
                 if (!logStays || retention.isOfTimeline(backup)) {
                     deleting().delete(backup.name());
+                    LOG.atInfo()
+                            .addKeyValue("path", catalog.store.locate(backup.name()))
+                            .addKeyValue("reason", plan.of(backup).reason)
+                            .log("deleted a backup");
                 }
             } catch (IOException e) {
                 refusal = e;
@@ -231,22 +238,26 @@ final class BackupPruner {
         refused = refusal != null;
     }
 
-    /** Names each file once, and the files of another timeline only when it is first seen. */
-    private void report(List<Entry> kept) {
-        Set<String> known = new HashSet<>(reported);
-        List<Entry> news =
-                kept.stream().filter(backup -> !known.contains(groupOf(backup))).toList();
-        reported = kept.stream().map(BackupPruner::groupOf).collect(Collectors.toSet());
-        if (!news.isEmpty()) {
-            LOG.atWarn()
-                    .addKeyValue("paths", names(news))
-                    .log("keeping backups until you delete them: they are of another cluster, have writes that this"
-                            + " cluster lacks, or cannot be read");
-        }
-    }
-
-    private static String groupOf(Entry backup) {
-        return backup.origin() == null ? backup.name() : backup.timelineId().toString();
+    /** Logs why a backup stays, once for each verdict. Another timeline is named only when it is first seen. */
+    private void report(Plan plan) {
+        Set<String> topics = new HashSet<>();
+        Map<RetentionVerdict, List<Entry>> news = new EnumMap<>(RetentionVerdict.class);
+        plan.verdicts().forEach((backup, verdict) -> {
+            boolean byTimeline = verdict.action == Action.LEAVE && backup.origin() != null;
+            String topic = verdict + " " + (byTimeline ? backup.timelineId() : backup.name());
+            topics.add(topic);
+            if (verdict.action != Action.DELETE && !reported.contains(topic)) {
+                news.computeIfAbsent(verdict, unused -> new ArrayList<>()).add(backup);
+            }
+        });
+        reported = topics;
+        news.forEach((verdict, backups) -> {
+            boolean left = verdict.action == Action.LEAVE;
+            (left ? LOG.atWarn() : LOG.atInfo())
+                    .addKeyValue("paths", names(backups))
+                    .addKeyValue("reason", verdict.reason)
+                    .log(left ? "keeping backups until you delete them" : "keeping backups for now");
+        });
     }
 
     String names(List<Entry> backups) {

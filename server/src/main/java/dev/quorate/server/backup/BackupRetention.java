@@ -2,6 +2,7 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.server.backup.BackupCatalog.Entry;
+import dev.quorate.server.backup.RetentionVerdict.Action;
 import dev.quorate.server.backup.segment.SegmentName;
 import dev.quorate.server.backup.state.BackupOrigin;
 import dev.quorate.server.backup.state.BackupOwner;
@@ -16,10 +17,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -56,11 +60,29 @@ record BackupRetention(
      * What to do with the backups of a location.
      *
      * @param own the latest first
-     * @param expired those of {@code own} to delete
-     * @param kept the backups that stay until a person deletes them
-     * @param early those of {@code expired} that a recent moment needs, but for which there is no room
+     * @param verdicts one for each backup of the location
      */
-    record Plan(List<Entry> own, List<Entry> expired, List<Entry> kept, List<Entry> early) {}
+    record Plan(List<Entry> own, Map<Entry, RetentionVerdict> verdicts) {
+        /** Returns the backups to delete. */
+        List<Entry> expired() {
+            return having(verdict -> verdict.action == Action.DELETE);
+        }
+
+        /** Returns the backups that stay until a person deletes them. */
+        List<Entry> kept() {
+            return having(verdict -> verdict.action == Action.LEAVE);
+        }
+
+        List<Entry> having(Predicate<RetentionVerdict> test) {
+            return verdicts.keySet().stream()
+                    .filter(backup -> test.test(of(backup)))
+                    .toList();
+        }
+
+        RetentionVerdict of(Entry backup) {
+            return Objects.requireNonNull(verdicts.get(backup));
+        }
+    }
 
     /** Returns the retention for a location that is short of space. */
     BackupRetention withoutExtras() {
@@ -73,57 +95,88 @@ record BackupRetention(
      * @param all the latest name first. A file without a record is known only if it lists this member
      */
     Plan plan(List<Entry> all) {
-        List<TimelineId> ancestors = List.copyOf(held.ancestry().forks().keySet());
         List<Entry> recorded = all.stream()
                 .filter(backup -> backup.origin() != null && isOwn(backup, all))
-                .sorted(Comparator.<Entry>comparingInt(backup ->
-                                isOfTimeline(backup) ? ancestors.size() : ancestors.indexOf(backup.timelineId()))
-                        .thenComparing(backup -> known(backup).position())
-                        .thenComparing(backup -> !isFuture(backup))
-                        .thenComparing(Entry::name)
-                        .reversed())
+                .sorted(logOrder().reversed())
                 .toList();
         List<Entry> unrecorded = all.stream()
                 .filter(backup -> backup.origin() == null && backup.known() != null && !isFuture(backup))
                 .toList();
-        List<Entry> own = Stream.concat(recorded.stream(), unrecorded.stream()).toList();
-        List<Entry> kept = new ArrayList<>(all);
-        kept.removeAll(own);
-        List<Entry> expired = new ArrayList<>();
-        int later = 0;
-        int laterClean = 0; // a backup with CORRUPT displaces no clean one
-        List<Entry> extras = new ArrayList<>();
-        long pastMillis = nowMillis - (count - 1L) * interval.toMillis();
-        boolean covered = false; // whether a later backup restores the beginning of that past
+        Plan plan =
+                new Plan(Stream.concat(recorded.stream(), unrecorded.stream()).toList(), new LinkedHashMap<>());
+        List<Entry> later = new ArrayList<>();
         for (Entry backup : merge(recorded, unrecorded)) {
-            if ((isCorrupt(backup) ? later : laterClean) >= count) {
-                boolean needed = !covered && !isCorrupt(backup) && count > 1;
-                (!isReplaced(backup, own) ? kept : needed ? extras : expired).add(backup);
-            }
-            covered |= !isCorrupt(backup) && BackupName.millisOf(backup.name()) <= pastMillis;
-            later++;
-            laterClean += isCorrupt(backup) ? 0 : 1;
+            plan.verdicts.put(backup, judgeOwn(backup, later, plan.own));
+            later.add(backup);
         }
-        List<Entry> early = extras.stream() // among equals, the latest go first
-                .sorted(Comparator.comparingLong(backup -> lifeMillis(backup, own)))
-                .limit(Math.max(0, own.size() - expired.size() - countMax))
-                .toList();
-        expired.addAll(early);
-        spareLastGood(own, expired);
-        return new Plan(
-                own, expired, kept, early.stream().filter(expired::contains).toList());
+        all.forEach(backup -> plan.verdicts.putIfAbsent(backup, judgeOther(backup)));
+        limitExtras(plan);
+        spareLastGood(plan);
+        return plan;
+    }
+
+    private Comparator<Entry> logOrder() {
+        List<TimelineId> ancestors = List.copyOf(held.ancestry().forks().keySet());
+        return Comparator.<Entry>comparingInt(
+                        backup -> isOfTimeline(backup) ? ancestors.size() : ancestors.indexOf(backup.timelineId()))
+                .thenComparing(backup -> known(backup).position())
+                .thenComparing(backup -> !isFuture(backup))
+                .thenComparing(Entry::name);
+    }
+
+    private RetentionVerdict judgeOwn(Entry backup, List<Entry> later, List<Entry> own) {
+        if (later.stream()
+                        .filter(other -> mayReplace(other, backup))
+                        .limit(count)
+                        .count()
+                < count) {
+            return RetentionVerdict.RECENT;
+        }
+        if (!isReplaced(backup, own)) {
+            return RetentionVerdict.NOT_REPLACED;
+        }
+        boolean needed = count > 1 && !isCorrupt(backup) && later.stream().noneMatch(this::coversThePast);
+        return needed ? RetentionVerdict.NEEDED : RetentionVerdict.REPLACED;
+    }
+
+    private static RetentionVerdict judgeOther(Entry backup) {
+        BackupOrigin origin = backup.origin();
+        if (origin == null) {
+            return backup.known() == null ? RetentionVerdict.UNKNOWN : RetentionVerdict.FUTURE;
+        }
+        return origin.scheduled() ? RetentionVerdict.FOREIGN : RetentionVerdict.UNSCHEDULED;
+    }
+
+    /** A backup with the alarm CORRUPT replaces no clean one. */
+    private static boolean mayReplace(Entry later, Entry old) {
+        return isCorrupt(old) || !isCorrupt(later);
+    }
+
+    /** Returns whether a backup is old enough to restore the earliest moment that must stay restorable. */
+    private boolean coversThePast(Entry backup) {
+        return !isCorrupt(backup)
+                && BackupName.millisOf(backup.name()) <= nowMillis - (count - 1L) * interval.toMillis();
+    }
+
+    /** Above {@code countMax}, the further backups of the shortest timelines go, and among equals the latest. */
+    private void limitExtras(Plan plan) {
+        plan.having(RetentionVerdict.NEEDED::equals).stream()
+                .sorted(Comparator.comparingLong(backup -> lifeMillis(backup, plan.own)))
+                .limit(Math.max(0, plan.own.size() - plan.expired().size() - countMax))
+                .forEach(backup -> plan.verdicts.put(backup, RetentionVerdict.NO_ROOM));
     }
 
     /** The latest backup of a member that was not outvoted stays. An outvoted one makes room in its place. */
-    private static void spareLastGood(List<Entry> own, List<Entry> expired) {
-        Entry good = lastGood(own).orElse(null);
-        if (good != null && expired.remove(good)) {
-            own.stream()
+    private static void spareLastGood(Plan plan) {
+        Entry good = lastGood(plan.own).orElse(null);
+        if (good != null && plan.of(good).action == Action.DELETE) {
+            plan.verdicts.put(good, RetentionVerdict.LAST_GOOD);
+            plan.own.stream()
                     .filter(backup -> !isCorrupt(backup))
                     .skip(1)
-                    .filter(backup -> backup.isOutvoted() && !expired.contains(backup))
+                    .filter(backup -> backup.isOutvoted() && plan.of(backup).action == Action.KEEP)
                     .reduce((later, earlier) -> earlier)
-                    .ifPresent(expired::add);
+                    .ifPresent(backup -> plan.verdicts.put(backup, RetentionVerdict.OUTVOTED));
         }
     }
 
@@ -212,7 +265,7 @@ record BackupRetention(
     /** Returns whether the latest backup, which always stays, has the writes of an old one. */
     private boolean isReplaced(Entry old, List<Entry> own) {
         Entry latest = own.stream()
-                .filter(backup -> isCorrupt(old) || !isCorrupt(backup))
+                .filter(backup -> mayReplace(backup, old))
                 .findFirst()
                 .orElseThrow();
         return !latest.equals(old)
