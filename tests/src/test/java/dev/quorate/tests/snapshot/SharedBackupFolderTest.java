@@ -3,6 +3,10 @@ package dev.quorate.tests.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.PutRequest;
@@ -24,10 +28,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** The retention of backups with real members and the real file format. */
 @Timeout(120)
@@ -35,6 +42,31 @@ import org.junit.jupiter.api.io.TempDir;
 class SharedBackupFolderTest {
     @TempDir
     Path folder;
+
+    private final Logger pruner = (Logger) LoggerFactory.getLogger("dev.quorate.server.backup.BackupPruner");
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+    @BeforeEach
+    void listen() {
+        log.start();
+        pruner.setLevel(Level.INFO);
+        pruner.addAppender(log);
+    }
+
+    @AfterEach
+    void stopListening() {
+        pruner.detachAppender(log);
+        pruner.setLevel(null);
+    }
+
+    private void assertLoggedOnce(Path backup, String... texts) {
+        assertThat(log.list.stream()
+                        .map(ILoggingEvent::getFormattedMessage)
+                        .filter(line -> line.contains(backup.toString())))
+                .singleElement()
+                .asString()
+                .contains(texts);
+    }
 
     private EmbeddedMember start(String data, String token, Optional<Path> backups) {
         return EmbeddedMember.on(folder.resolve(data))
@@ -83,6 +115,10 @@ class SharedBackupFolderTest {
         }
         assertThat(superseded).doesNotExist();
         assertThat(new Path[] {foreign, future, good, text}).allMatch(Files::exists);
+        assertLoggedOnce(superseded, "deleted a backup", "enough later backups");
+        assertLoggedOnce(foreign, "until you delete them", "nothing shows that it belongs to this cluster");
+        assertLoggedOnce(future, "until you delete them", "in the future");
+        assertLoggedOnce(good, "until you delete them", "all its writes");
     }
 
     /** Runs a cluster of one, with a retention of one, until it has written a backup, and returns that. */
