@@ -41,7 +41,8 @@ public enum ProblemCode {
     QUOTA_PREFIX("`quoratectl du` shows what fills the prefix. Stop the client that writes too much, or raise the limit"
             + " in --prefix-quota-file on all members"),
     QUOTA_RULES("correct the file before the member restarts, because it does not start with this file"),
-    HISTORY_LARGE("set or shorten --auto-compaction-retention"),
+    HISTORY_LARGE("set or shorten --auto-compaction-retention, unless the autopilot or kube-apiserver compacts"
+            + " (docs/operators/maintenance.md#choose-a-compaction-setting)"),
     MEMORY_KEYS("raise the heap size on all members, or save a snapshot, delete keys and compact"),
     MEMORY_REFUSALS("raise the heap size, or slow down the clients"),
     CLIENTS_LISTS("make that client read in pages (a limit), read a narrower range, or list once and then watch"),

@@ -89,7 +89,7 @@ public final class ClientCounts implements ClientEvents {
         COMPACTED(
                 10,
                 "reads or watches have asked for a compacted revision",
-                "make that client read the current keys, and continue from their revision. If it needs more history, raise --auto-compaction-retention",
+                "make that client read the current keys, and continue from their revision. If it needs more history, see docs/operators/maintenance.md#choose-a-compaction-setting",
                 EtcdError.COMPACTED.text()),
         FUTURE(
                 10,
