@@ -22,7 +22,7 @@ class ReportJob {
         this.instance = instance;
     }
 
-    @Scheduled(fixedDelay = 300)
+    @Scheduled(fixedDelayString = "${report.delay:1m}")
     void run() throws InterruptedException {
         Lock lock = locks.obtain("report");
         if (lock.tryLock()) {

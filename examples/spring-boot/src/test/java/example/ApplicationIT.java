@@ -131,6 +131,7 @@ class ApplicationIT {
                 "--instance=" + instance,
                 "--server.address=127.0.0.1",
                 "--server.port=0",
+                "--report.delay=300ms",
                 "--quorate.time-limit=" + PATIENCE));
         command.addAll(List.of(options));
         ProcessBuilder builder = new ProcessBuilder(command)
