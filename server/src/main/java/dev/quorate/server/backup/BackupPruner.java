@@ -62,19 +62,19 @@ final class BackupPruner {
         unrecorded.keySet().retainAll(listing.stream().map(Entry::item).collect(Collectors.toSet()));
         Plan plan = retention.plan(listing.stream().map(this::withContent).toList());
         report(plan);
+        Set<Entry> expired = Set.copyOf(plan.expired());
         Entry latest = plan.own().stream()
                 .filter(backup -> !BackupRetention.isCorrupt(backup))
                 .findFirst()
                 .orElse(null);
-        if (latest != null && !latest.name().equals(verified) && !plan.expired().isEmpty()) {
+        if (latest != null && !latest.name().equals(verified) && !expired.isEmpty()) {
             requireIntact(latest);
         }
-        if (latest != null && latest.isOutvoted() && !plan.expired().isEmpty()) {
+        if (latest != null && latest.isOutvoted() && !expired.isEmpty()) {
             requireIntact(BackupRetention.lastGood(plan.own()).orElse(latest));
         }
-        List<Entry> remaining = listing.stream()
-                .filter(backup -> !plan.expired().contains(backup))
-                .toList();
+        List<Entry> remaining =
+                listing.stream().filter(backup -> !expired.contains(backup)).toList();
         List<SegmentName> segments = new ArrayList<>();
         for (TimelineId timeline : plan.own().stream()
                 .filter(backup -> backup.origin() != null)
@@ -256,7 +256,10 @@ final class BackupPruner {
             (left ? LOG.atWarn() : LOG.atInfo())
                     .addKeyValue("paths", names(backups))
                     .addKeyValue("reason", verdict.reason)
-                    .log(left ? "keeping backups until you delete them" : "keeping backups for now");
+                    .log(
+                            left
+                                    ? "keeping backups outside the retention; delete them once you no longer need them"
+                                    : "keeping backups for now");
         });
     }
 

@@ -68,7 +68,7 @@ record BackupRetention(
             return having(verdict -> verdict.action == Action.DELETE);
         }
 
-        /** Returns the backups that stay until a person deletes them. */
+        /** Returns the backups that later backups do not displace. */
         List<Entry> kept() {
             return having(verdict -> verdict.action == Action.LEAVE);
         }
@@ -104,10 +104,10 @@ record BackupRetention(
                 .toList();
         Plan plan =
                 new Plan(Stream.concat(recorded.stream(), unrecorded.stream()).toList(), new LinkedHashMap<>());
-        List<Entry> later = new ArrayList<>();
+        Later later = new Later(0, 0, false);
         for (Entry backup : merge(recorded, unrecorded)) {
             plan.verdicts.put(backup, judgeOwn(backup, later, plan.own));
-            later.add(backup);
+            later = later.with(backup, coversThePast(backup));
         }
         all.forEach(backup -> plan.verdicts.putIfAbsent(backup, judgeOther(backup)));
         limitExtras(plan);
@@ -124,18 +124,21 @@ record BackupRetention(
                 .thenComparing(Entry::name);
     }
 
-    private RetentionVerdict judgeOwn(Entry backup, List<Entry> later, List<Entry> own) {
-        if (later.stream()
-                        .filter(other -> mayReplace(other, backup))
-                        .limit(count)
-                        .count()
-                < count) {
+    /** The own backups that are later than the one being judged. */
+    private record Later(int all, int clean, boolean coverThePast) {
+        Later with(Entry backup, boolean covers) {
+            return new Later(all + 1, clean + (isCorrupt(backup) ? 0 : 1), coverThePast || covers);
+        }
+    }
+
+    private RetentionVerdict judgeOwn(Entry backup, Later later, List<Entry> own) {
+        if ((isCorrupt(backup) ? later.all : later.clean) < count) { // a backup with CORRUPT displaces no clean one
             return RetentionVerdict.RECENT;
         }
         if (!isReplaced(backup, own)) {
             return RetentionVerdict.NOT_REPLACED;
         }
-        boolean needed = count > 1 && !isCorrupt(backup) && later.stream().noneMatch(this::coversThePast);
+        boolean needed = count > 1 && !isCorrupt(backup) && !later.coverThePast;
         return needed ? RetentionVerdict.NEEDED : RetentionVerdict.REPLACED;
     }
 
@@ -145,11 +148,6 @@ record BackupRetention(
             return backup.known() == null ? RetentionVerdict.UNKNOWN : RetentionVerdict.FUTURE;
         }
         return origin.scheduled() ? RetentionVerdict.FOREIGN : RetentionVerdict.UNSCHEDULED;
-    }
-
-    /** A backup with the alarm CORRUPT replaces no clean one. */
-    private static boolean mayReplace(Entry later, Entry old) {
-        return isCorrupt(old) || !isCorrupt(later);
     }
 
     /** Returns whether a backup is old enough to restore the earliest moment that must stay restorable. */
@@ -265,7 +263,7 @@ record BackupRetention(
     /** Returns whether the latest backup, which always stays, has the writes of an old one. */
     private boolean isReplaced(Entry old, List<Entry> own) {
         Entry latest = own.stream()
-                .filter(backup -> mayReplace(backup, old))
+                .filter(backup -> isCorrupt(old) || !isCorrupt(backup))
                 .findFirst()
                 .orElseThrow();
         return !latest.equals(old)

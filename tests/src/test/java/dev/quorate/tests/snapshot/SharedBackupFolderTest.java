@@ -116,9 +116,9 @@ class SharedBackupFolderTest {
         assertThat(superseded).doesNotExist();
         assertThat(new Path[] {foreign, future, good, text}).allMatch(Files::exists);
         assertLoggedOnce(superseded, "deleted a backup", "enough later backups");
-        assertLoggedOnce(foreign, "until you delete them", "nothing shows that it belongs to this cluster");
-        assertLoggedOnce(future, "until you delete them", "in the future");
-        assertLoggedOnce(good, "until you delete them", "all its writes");
+        assertLoggedOnce(foreign, "outside the retention", "nothing shows that it belongs to this cluster");
+        assertLoggedOnce(future, "outside the retention", "in the future");
+        assertLoggedOnce(good, "outside the retention", "may lack some of its writes");
     }
 
     /** Runs a cluster of one, with a retention of one, until it has written a backup, and returns that. */
