@@ -7,6 +7,7 @@ import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Flag;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -80,16 +81,32 @@ public final class GlobalFlags {
      * left out. So are settings from environment variables, which the command reads itself, and rejects as flags.
      */
     public static String inCommands(String text, Arguments arguments, Console console) {
+        boolean timed = console.environment().containsKey(PREFIX + "COMMAND_TIMEOUT");
+        return (timed ? text.replaceAll(" --command-timeout=\\w+", "") : text)
+                .replaceAll("(?<=^|`|&& |; )quoratectl ", Matcher.quoteReplacement(program(arguments, CONNECTION)));
+    }
+
+    /** Rewrites a result of {@link #inCommands}, so that a command with {@code --cluster} uses only these endpoints. */
+    public static String restrict(
+            String text, String command, List<String> endpoints, Arguments arguments, Console console) {
+        List<String> flags = new ArrayList<>(CONNECTION);
+        flags.removeAll(List.of("endpoints", "discovery-srv", "discovery-srv-name"));
+        String list = String.join(",", endpoints);
+        String restricted = console.environment().containsKey(PREFIX + "ENDPOINTS")
+                ? PREFIX + "ENDPOINTS=" + ShellText.quote(list) + " " + program(arguments, flags)
+                : program(arguments, flags) + ShellText.quote("--endpoints=" + list) + " ";
+        return text.replace(program(arguments, CONNECTION) + command + " --cluster", restricted + command);
+    }
+
+    private static String program(Arguments arguments, List<String> flags) {
         StringBuilder command = new StringBuilder("quoratectl ");
-        for (String flag : CONNECTION) {
+        for (String flag : flags) {
             if (arguments.isSet(flag)) {
                 String value = flag.equals("user") ? arguments.text(flag).split(":", 2)[0] : arguments.text(flag);
                 command.append(ShellText.quote("--" + flag + "=" + value)).append(' ');
             }
         }
-        boolean timed = console.environment().containsKey(PREFIX + "COMMAND_TIMEOUT");
-        return (timed ? text.replaceAll(" --command-timeout=\\w+", "") : text)
-                .replaceAll("(?<=^|`|&& |; )quoratectl ", Matcher.quoteReplacement(command.toString()));
+        return command.toString();
     }
 
     /** Returns the arguments with the values of environment variables. */

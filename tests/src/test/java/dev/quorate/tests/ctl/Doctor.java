@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** Runs {@code quoratectl doctor} in this JVM. */
 record Doctor(String endpoints, List<String> flags) {
@@ -31,15 +32,25 @@ record Doctor(String endpoints, List<String> flags) {
         List<String> line =
                 new ArrayList<>(List.of("doctor", "--endpoints=" + endpoints, "--command-timeout=" + seconds + "s"));
         line.addAll(flags);
-        return run(line);
+        return run(line, Map.of());
     }
 
-    private Program run(List<String> line) {
+    Program runWithEndpointsInTheEnvironment() {
+        return run(List.of("doctor"), Map.of("ETCDCTL_ENDPOINTS", endpoints));
+    }
+
+    private Program run(List<String> line, Map<String, String> environment) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         InProcessCtl user = new InProcessCtl(endpoints);
         Console console = new Console(
-                InputStream.nullInputStream(), new Output(out), new Output(err), Map.of(), user, user, new Resources());
+                InputStream.nullInputStream(),
+                new Output(out),
+                new Output(err),
+                environment,
+                user,
+                user,
+                new Resources());
         int code = Programs.named("quoratectl").run(line, console);
         return new Program(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
@@ -71,11 +82,11 @@ record Doctor(String endpoints, List<String> flags) {
         return result.out().replaceAll("(?m)^recent .*\\n", ""); // a slow startup leaves some
     }
 
-    /** Runs the commands in the remedy of the only problem, as a shell would, and returns their last output. */
-    String follow(String problem, Path files) {
-        String line = finds(problem)
+    /** Runs the commands in the remedy of one problem, as a shell would, and returns their last output. */
+    String follow(String problem, Path files, String... others) {
+        String line = finds(Stream.concat(Stream.of(problem), Stream.of(others)).toArray(String[]::new))
                 .lines()
-                .filter(one -> one.startsWith("problem "))
+                .filter(one -> one.startsWith("problem " + problem.substring(0, problem.indexOf(']') + 1)))
                 .findFirst()
                 .orElseThrow();
         assertThat(line).containsPattern("`quoratectl --endpoints=" + endpoints + " .*`");
@@ -85,7 +96,7 @@ record Doctor(String endpoints, List<String> flags) {
                     .replace("history-", files + "/history-")
                     .split(" "));
             Program result = Conditions.retry(
-                    command, () -> run(words), one -> !one.err().contains("unhealthy cluster"));
+                    command, () -> run(words, Map.of()), one -> !one.err().contains("unhealthy cluster"));
             assertThat(result.exitCode()).as("%s: %s", command, result).isZero();
             out = result.out();
         }

@@ -118,6 +118,25 @@ class RemediesTest extends EmbeddedNodes {
     }
 
     @Test
+    void freesAFullStoreWithoutWaitingForAMemberThatIsDown() {
+        Doctor doctor = threeMembers(QUOTA, "storage=bbolt", "auto-compaction-retention=0");
+        node(3).stop();
+        write(2, "meanwhile", 3);
+        fill(i -> "status");
+        String full = "[alarms] .*mostly with history";
+        assertThat(doctor.finds(full, "[members] m3")).doesNotContain("defrag --cluster");
+        Conditions.retry(
+                "a command without the flag that would conflict with the environment variable",
+                () -> doctor.runWithEndpointsInTheEnvironment().out(),
+                out -> out.matches("(?s).* && ETCDCTL_ENDPOINTS=[^ ,]+,[^ ,]+ quoratectl defrag --command.*"));
+
+        doctor.follow(full, work, "[members] m3");
+
+        write(1, "freed", 200_000);
+        doctor.finds("[members] m3");
+    }
+
+    @Test
     void deletesKeysOnlyIfTheyFillTheQuotaAndThenNamesEachMissingStep() {
         Doctor doctor = threeMembers(QUOTA, "storage=bbolt", "auto-compaction-retention=0");
         write(1, "before", 6);
