@@ -91,6 +91,8 @@
   {{- fail "database.caSecret has no effect yet; add the parameters sslmode=verify-full&sslrootcert=/database/ca/ca.crt to database.url" }}
 {{- else if lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
   {{- fail "this release keeps its keys on volumes, and database.url would not move them; import a snapshot into the database, and install another release" }}
+{{- else if and (hasKey $was "quorate/schema") (ne (get $was "quorate/schema") (include "quorate.schema" .)) }}
+  {{- fail (printf "this upgrade would change the database schema, so old and new pods would serve different stores; set settings.database-schema=%s, or uninstall the release first" (get $was "quorate/schema")) }}
 {{- else }}
   {{- include "quorate.checkSecretsKept" (list . "deployment" $was) }}
   {{- /* A template cannot read values.yaml, so these are its defaults. */}}
@@ -191,4 +193,8 @@
 {{- range dig "status" "conditions" list . }}
   {{- if and (eq .type "Ready") (eq .status "True") }}true{{ end }}
 {{- end }}
+{{- end }}
+
+{{- define "quorate.schema" }}
+{{- get (default dict .Values.settings) "database-schema" | default "quorate" }}
 {{- end }}

@@ -10,10 +10,12 @@ metadata:
   {{- include "quorate.metadata" (list . "") | nindent 2 }}
   annotations: # for the checks of the next upgrade
     quorate/database: "true"
+    quorate/schema: {{ include "quorate.schema" . | quote }}
     {{- include "quorate.secretAnnotations" . }}
 spec:
   replicas: {{ default 2 $database.instances }}
-  strategy: {rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}
+  {{- /* With one pod per node, a further pod may find no node until an old one has stopped. */}}
+  strategy: {rollingUpdate: {maxUnavailable: {{ eq .Values.placement.spread "required" | ternary 1 0 }}, maxSurge: 1}}
   {{- include "quorate.pod" . }}
           # The pods take turns at enabling authentication by the number in their names, which a Deployment does not assign.
           command: [bash, -c, 'POD_NAME=instance-$$((RANDOM % 3)) exec /chart/start "$@"', start]
