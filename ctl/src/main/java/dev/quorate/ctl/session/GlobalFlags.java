@@ -89,8 +89,11 @@ public final class GlobalFlags {
     /** Rewrites a result of {@link #inCommands}, so that a command with {@code --cluster} uses only these endpoints. */
     public static String restrict(
             String text, String command, List<String> endpoints, Arguments arguments, Console console) {
+        if (arguments.isSet("discovery-srv") || console.environment().containsKey(PREFIX + "DISCOVERY_SRV")) {
+            return text; // the SRV records replace all endpoints, and their domain can be the name that TLS verifies
+        }
         List<String> flags = new ArrayList<>(CONNECTION);
-        flags.removeAll(List.of("endpoints", "discovery-srv", "discovery-srv-name"));
+        flags.remove("endpoints");
         String list = String.join(",", endpoints);
         String restricted = console.environment().containsKey(PREFIX + "ENDPOINTS")
                 ? PREFIX + "ENDPOINTS=" + ShellText.quote(list) + " " + program(arguments, flags)
