@@ -15,7 +15,8 @@ metadata:
 spec:
   replicas: {{ default 2 $database.instances }}
   {{- /* With one pod per node, a further pod may find no node until an old one has stopped. */}}
-  strategy: {rollingUpdate: {maxUnavailable: {{ eq .Values.placement.spread "required" | ternary 1 0 }}, maxSurge: 1}}
+  {{- $stopsFirst := and (eq .Values.placement.spread "required") (gt (int (default 2 $database.instances)) 1) }}
+  strategy: {rollingUpdate: {maxUnavailable: {{ ternary 1 0 $stopsFirst }}, maxSurge: 1}}
   {{- include "quorate.pod" . }}
           # The pods take turns at enabling authentication by the number in their names, which a Deployment does not assign.
           command: [bash, -c, 'POD_NAME=instance-$$((RANDOM % 3)) exec /chart/start "$@"', start]
