@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.Lock;
 import java.util.regex.MatchResult;
@@ -85,7 +86,7 @@ class ProductionGuideTest {
         Subscription election() {
             return store.lead("elections/shop", instance, hold -> {
                 write(hold, "shop/led-by");
-                Thread.sleep(Long.MAX_VALUE); // your work; interrupted when the leadership ends
+                new CountDownLatch(1).await(); // your work; interrupted when the leadership ends
             });
         }
 
