@@ -31,8 +31,8 @@ public record StoreSpace(
     /** Share of a limit from which the history counts. */
     public static final double HISTORY_SHARE = 0.5;
 
-    /** Command that defragments all members. */
-    public static final String DEFRAG = "quoratectl defrag --cluster --command-timeout=10m";
+    /** Command that defragments all members that can do it now. */
+    public static final String DEFRAG = "quoratectl defrag --running-voters --command-timeout=10m";
 
     private static final double QUOTA_SHARE = 0.8;
 

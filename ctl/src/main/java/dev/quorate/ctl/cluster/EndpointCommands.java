@@ -61,7 +61,7 @@ final class EndpointCommands {
     /** Checks all endpoints at the same time, so that one that does not answer delays no other. */
     private static void health(Arguments arguments, Console console) {
         Session session = Session.of(arguments, console);
-        List<String> endpoints = Endpoints.of(session, arguments);
+        List<String> endpoints = Endpoints.of(session, arguments, console);
         List<Health> results = new ArrayList<>();
         ExecutorService threads =
                 Executors.newFixedThreadPool(Math.max(1, Math.min(THREADS_MAX, endpoints.size())), task -> {
@@ -169,7 +169,7 @@ final class EndpointCommands {
     private static @Nullable EtcdException each(
             Session session, Arguments arguments, Console console, String what, BiConsumer<String, Client> call) {
         EtcdException failure = null;
-        for (String endpoint : Endpoints.of(session, arguments)) {
+        for (String endpoint : Endpoints.of(session, arguments, console)) {
             try (Client client = session.client(endpoint)) {
                 call.accept(endpoint, client.within(session.commandDeadline()));
             } catch (EtcdException e) {

@@ -81,7 +81,6 @@ final class Diagnosis {
         if (!survey.explained.isEmpty()) { // A fault that was already reported also explains frequent elections.
             survey.reached.keySet().forEach(id -> survey.take(id, ProblemCode.QUORUM_ELECTIONS));
         }
-        findings.defragEndpoints = survey.defragEndpoints();
         rest();
         recent();
     }

@@ -47,12 +47,7 @@ public final class DoctorCommand {
             throw new ExitException(ExitException.BAD_FEATURE, "doctor has only the output formats simple and json");
         }
         Findings findings = new Examination(session, console).run();
-        UnaryOperator<String> command = remedy -> {
-            String text = GlobalFlags.inCommands(remedy, arguments, console);
-            return findings.defragEndpoints.isEmpty()
-                    ? text
-                    : GlobalFlags.restrict(text, "defrag", findings.defragEndpoints, arguments, console);
-        };
+        UnaryOperator<String> command = remedy -> GlobalFlags.inCommands(remedy, arguments, console);
         if (json) {
             Json out = new Json(console.out()).open("{");
             json(out.name("problems"), "problem", findings.problems, command);

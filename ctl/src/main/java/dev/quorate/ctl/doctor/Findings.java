@@ -3,7 +3,6 @@ package dev.quorate.ctl.doctor;
 
 import dev.quorate.api.problem.Problem;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,7 +25,6 @@ final class Findings {
     boolean timedOut; // whether the quorum is unknown because answers were late
     boolean database; // whether the log is in a database, whose state then counts as that of the quorum
     String summary = "";
-    List<String> defragEndpoints = List.of(); // empty if "defrag --cluster" can reach all members
 
     final Map<Finding, Set<String>> problems = new LinkedHashMap<>();
     final Map<Finding, Set<String>> recent = new LinkedHashMap<>();

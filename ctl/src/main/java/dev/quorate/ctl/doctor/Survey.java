@@ -60,19 +60,6 @@ final class Survey {
         return taken;
     }
 
-    /**
-     * Returns the client URLs of the voters that have responded, or none if there is no other member. A defragmentation
-     * waits its whole timeout for a member that is down, and a learner rejects it.
-     */
-    List<String> defragEndpoints() {
-        List<Member> voters = members.values().stream()
-                .filter(one -> !one.learner() && reached.containsKey(one.id()))
-                .toList();
-        return voters.size() == members.size()
-                ? List.of()
-                : voters.stream().flatMap(one -> one.clientUrls().stream()).toList();
-    }
-
     /** Returns whether a majority of the voters, not counting this member, has completed a linearizable read. */
     boolean hasQuorumWithout(long id) {
         List<Long> voters = members.values().stream()

@@ -5,6 +5,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
+import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Flag;
@@ -26,21 +27,35 @@ public final class Endpoints {
      * @param arguments flags of the command
      * @return the endpoints of the user, or those of all members
      */
-    public static List<String> of(Session session, Arguments arguments) {
+    public static List<String> of(Session session, Arguments arguments, Console console) {
         if (!arguments.bool(FLAG.name())) {
             return session.endpoints();
         }
-        List<String> endpoints = new ArrayList<>();
+        return startedMembers(session, console).stream()
+                .flatMap(member -> member.clientUrls().stream())
+                .toList();
+    }
+
+    /** Returns the members that have a client URL, and warns of the others. */
+    public static List<Member> startedMembers(Session session, Console console) {
+        List<Member> started = new ArrayList<>();
         try (Client client = session.timedClient()) {
             for (Member member :
                     client.cluster(cluster -> cluster.memberList(true)).members()) {
-                endpoints.addAll(member.clientUrls());
+                if (member.clientUrls().isEmpty()) {
+                    console.err()
+                            .println("warning: skipping the member " + Long.toHexString(member.id())
+                                    + ", which has not started yet or serves no clients; run \"quoratectl doctor\"")
+                            .flush();
+                } else {
+                    started.add(member);
+                }
             }
         } catch (EtcdException e) {
             throw new ExitException(
                     ExitException.FAILED,
                     "failed to fetch endpoints from etcd cluster member list: " + ErrorText.of(e));
         }
-        return endpoints;
+        return started;
     }
 }

@@ -7,7 +7,6 @@ import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Flag;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -81,35 +80,16 @@ public final class GlobalFlags {
      * left out. So are settings from environment variables, which the command reads itself, and rejects as flags.
      */
     public static String inCommands(String text, Arguments arguments, Console console) {
-        boolean timed = console.environment().containsKey(PREFIX + "COMMAND_TIMEOUT");
-        return (timed ? text.replaceAll(" --command-timeout=\\w+", "") : text)
-                .replaceAll("(?<=^|`|&& |; )quoratectl ", Matcher.quoteReplacement(program(arguments, CONNECTION)));
-    }
-
-    /** Rewrites a result of {@link #inCommands}, so that a command with {@code --cluster} uses only these endpoints. */
-    public static String restrict(
-            String text, String command, List<String> endpoints, Arguments arguments, Console console) {
-        if (arguments.isSet("discovery-srv") || console.environment().containsKey(PREFIX + "DISCOVERY_SRV")) {
-            return text; // the SRV records replace all endpoints, and their domain can be the name that TLS verifies
-        }
-        List<String> flags = new ArrayList<>(CONNECTION);
-        flags.remove("endpoints");
-        String list = String.join(",", endpoints);
-        String restricted = console.environment().containsKey(PREFIX + "ENDPOINTS")
-                ? PREFIX + "ENDPOINTS=" + ShellText.quote(list) + " " + program(arguments, flags)
-                : program(arguments, flags) + ShellText.quote("--endpoints=" + list) + " ";
-        return text.replace(program(arguments, CONNECTION) + command + " --cluster", restricted + command);
-    }
-
-    private static String program(Arguments arguments, List<String> flags) {
         StringBuilder command = new StringBuilder("quoratectl ");
-        for (String flag : flags) {
+        for (String flag : CONNECTION) {
             if (arguments.isSet(flag)) {
                 String value = flag.equals("user") ? arguments.text(flag).split(":", 2)[0] : arguments.text(flag);
                 command.append(ShellText.quote("--" + flag + "=" + value)).append(' ');
             }
         }
-        return command.toString();
+        boolean timed = console.environment().containsKey(PREFIX + "COMMAND_TIMEOUT");
+        return (timed ? text.replaceAll(" --command-timeout=\\w+", "") : text)
+                .replaceAll("(?<=^|`|&& |; )quoratectl ", Matcher.quoteReplacement(command.toString()));
     }
 
     /** Returns the arguments with the values of environment variables. */

@@ -32,25 +32,15 @@ record Doctor(String endpoints, List<String> flags) {
         List<String> line =
                 new ArrayList<>(List.of("doctor", "--endpoints=" + endpoints, "--command-timeout=" + seconds + "s"));
         line.addAll(flags);
-        return run(line, Map.of());
+        return run(line);
     }
 
-    Program runWithEndpointsInTheEnvironment() {
-        return run(List.of("doctor"), Map.of("ETCDCTL_ENDPOINTS", endpoints));
-    }
-
-    private Program run(List<String> line, Map<String, String> environment) {
+    private Program run(List<String> line) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         InProcessCtl user = new InProcessCtl(endpoints);
         Console console = new Console(
-                InputStream.nullInputStream(),
-                new Output(out),
-                new Output(err),
-                environment,
-                user,
-                user,
-                new Resources());
+                InputStream.nullInputStream(), new Output(out), new Output(err), Map.of(), user, user, new Resources());
         int code = Programs.named("quoratectl").run(line, console);
         return new Program(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
@@ -96,7 +86,7 @@ record Doctor(String endpoints, List<String> flags) {
                     .replace("history-", files + "/history-")
                     .split(" "));
             Program result = Conditions.retry(
-                    command, () -> run(words, Map.of()), one -> !one.err().contains("unhealthy cluster"));
+                    command, () -> run(words), one -> !one.err().contains("unhealthy cluster"));
             assertThat(result.exitCode()).as("%s: %s", command, result).isZero();
             out = result.out();
         }

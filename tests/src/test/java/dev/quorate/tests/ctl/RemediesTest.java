@@ -19,6 +19,7 @@ import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.datadir.StorageEngines;
+import dev.quorate.tests.harness.Program;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -123,17 +124,48 @@ class RemediesTest extends EmbeddedNodes {
         node(3).stop();
         write(2, "meanwhile", 3);
         fill(i -> "status");
-        String full = "[alarms] .*mostly with history";
-        assertThat(doctor.finds(full, "[members] m3")).doesNotContain("defrag --cluster");
-        Conditions.retry(
-                "a command without the flag that would conflict with the environment variable",
-                () -> doctor.runWithEndpointsInTheEnvironment().out(),
-                out -> out.matches("(?s).* && ETCDCTL_ENDPOINTS=[^ ,]+,[^ ,]+ quoratectl defrag --command.*"));
 
-        doctor.follow(full, work, "[members] m3");
+        doctor.follow("[alarms] .*mostly with history", work, "[members] m3");
 
         write(1, "freed", 200_000);
         doctor.finds("[members] m3");
+    }
+
+    @Test
+    void defragmentsTheRunningVotersWithAuthenticationAndNamesTheOtherMembers() {
+        threeMembers();
+        InProcessCtl ctl = new InProcessCtl(node(1).url);
+        Node learner = new Node("initial-cluster-state=existing");
+        long id = accepted(() -> node(1).member().cluster().memberAdd(List.of(learner.peerUrl), true))
+                .member()
+                .id();
+        Program health = ctl.run("endpoint health --cluster", "");
+        assertThat(health.exitCode()).as("as with etcdctl").isZero();
+        assertThat(health.err()).contains(Long.toHexString(id) + ", which has not started");
+        learner.settings.put("initial-cluster", initialCluster());
+        learner.launch().member();
+        for (String line : List.of("user add root:secret", "auth enable")) {
+            assertThat(ctl.run(line, "").exitCode()).isZero();
+        }
+        node(3).stop();
+
+        Program defrag = ctl.run("defrag --running-voters --user=root:secret --dial-timeout=10s", "");
+
+        assertThat(defrag.exitCode()).as(defrag.err()).isZero();
+        assertThat(defrag.out()).hasLineCount(2).contains(node(1).url, node(2).url);
+        assertThat(defrag.err())
+                .contains(node(3).url + ", which does not respond", learner.url + ", which is a learner");
+    }
+
+    @Test
+    void failsToDefragmentIfNoAdvertisedUrlResponds() {
+        Node hidden = new Node("advertise-client-urls=http://127.0.0.1:" + FreePort.next());
+        cluster(hidden);
+
+        Program defrag = new InProcessCtl(hidden.url).run("defrag --running-voters", "");
+
+        assertThat(defrag.exitCode()).isEqualTo(1);
+        assertThat(defrag.err()).contains("no voter responds");
     }
 
     @Test
