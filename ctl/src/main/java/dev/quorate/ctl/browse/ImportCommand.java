@@ -2,6 +2,7 @@
 package dev.quorate.ctl.browse;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.memory.ResponseMemory;
@@ -239,9 +240,13 @@ public final class ImportCommand {
                             + (isRejection(e) && e.code() != StatusCode.RESOURCE_EXHAUSTED
                                     ? ""
                                     : " and may have stored " + (sent - stored) + " more")
-                            + ", and the same import can be run again");
+                            + ", and the same import can be run again" + remedy(e));
         }
         progress.end();
+    }
+
+    private static String remedy(EtcdException e) {
+        return e.is(EtcdError.NO_SPACE) ? ". Run \"quoratectl doctor\" for the steps that make room" : "";
     }
 
     /** Returns whether the size of a request can be the cause of a failure. */
@@ -264,7 +269,7 @@ public final class ImportCommand {
             String where = isLimit(e)
                     ? " (" + batch.puts.size() + " keys with " + batch.bytes + " bytes from line " + batch.line + ")"
                     : "";
-            throw new ExitException(ExitException.FAILED, ErrorText.of(e) + where + UNCHANGED);
+            throw new ExitException(ExitException.FAILED, ErrorText.of(e) + where + UNCHANGED + remedy(e));
         }
     }
 }

@@ -245,6 +245,8 @@ class RollbackTest {
                 .doesNotContain("may");
         ok("compact 6 --physical");
         ok("defrag");
+        assertThat(ctl.run("import", "{\"key\":\"small\",\"value\":\"1\"}").err())
+                .contains("database space exceeded", "quoratectl doctor");
         ok("alarm disarm");
         follow(failed.err());
 
