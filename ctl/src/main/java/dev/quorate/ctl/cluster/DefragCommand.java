@@ -87,7 +87,7 @@ final class DefragCommand {
     /** A defragmentation waits its whole timeout for a member that is down, and a learner rejects it. */
     private static List<String> runningVoters(Session session, Console console) {
         List<String> endpoints = new ArrayList<>();
-        for (Member member : Endpoints.startedMembers(session, console)) {
+        for (Member member : Endpoints.startedMembers(session, probeDeadline(session, console), console)) {
             Optional<String> url = member.clientUrls().stream()
                     .filter(one -> !member.learner() && responds(one, session, console))
                     .findFirst();
@@ -111,11 +111,15 @@ final class DefragCommand {
         return endpoints;
     }
 
+    private static Deadline probeDeadline(Session session, Console console) {
+        return Deadline.after(
+                console.timer(), Math.max(PROBE_NANOS, session.settings().dialTimeoutNanos()));
+    }
+
     /** Probes without a login, so a rejection for lack of permissions counts as a response. */
     private static boolean responds(String url, Session session, Console console) {
-        long timeout = Math.max(PROBE_NANOS, session.settings().dialTimeoutNanos());
         try (Client client = session.client(session.settings().withEndpoint(url).withToken(""))) {
-            client.within(Deadline.after(console.timer(), timeout)).maintenance(Maintenance::status);
+            client.within(probeDeadline(session, console)).maintenance(Maintenance::status);
             return true;
         } catch (EtcdException e) {
             return e.code() != StatusCode.DEADLINE_EXCEEDED && e.code() != StatusCode.UNAVAILABLE;

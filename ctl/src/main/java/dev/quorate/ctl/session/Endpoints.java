@@ -6,6 +6,7 @@ import dev.quorate.api.model.Member;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.io.Console;
+import dev.quorate.ctl.io.Deadline;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Flag;
@@ -31,15 +32,15 @@ public final class Endpoints {
         if (!arguments.bool(FLAG.name())) {
             return session.endpoints();
         }
-        return startedMembers(session, console).stream()
+        return startedMembers(session, session.commandDeadline(), console).stream()
                 .flatMap(member -> member.clientUrls().stream())
                 .toList();
     }
 
     /** Returns the members that have a client URL, and warns of the others. */
-    public static List<Member> startedMembers(Session session, Console console) {
+    public static List<Member> startedMembers(Session session, Deadline deadline, Console console) {
         List<Member> started = new ArrayList<>();
-        try (Client client = session.timedClient()) {
+        try (Client client = session.client().within(deadline)) {
             for (Member member :
                     client.cluster(cluster -> cluster.memberList(true)).members()) {
                 if (member.clientUrls().isEmpty()) {

@@ -166,6 +166,11 @@ class RemediesTest extends EmbeddedNodes {
 
         assertThat(defrag.exitCode()).isEqualTo(1);
         assertThat(defrag.err()).contains("no voter responds");
+        hidden.stop();
+        assertThat(new InProcessCtl(hidden.url)
+                        .run("defrag --running-voters", "")
+                        .err())
+                .contains("failed to fetch endpoints");
     }
 
     @Test
