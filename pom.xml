@@ -422,6 +422,7 @@
               <ignoredUsedUndeclaredDependencies>
                 <dependency>org.junit.jupiter:junit-jupiter-api</dependency>
                 <dependency>org.junit.jupiter:junit-jupiter-params</dependency>
+                <dependency>org.opentest4j:opentest4j</dependency>
               </ignoredUsedUndeclaredDependencies>
             </configuration>
           </execution>
