@@ -137,7 +137,7 @@ final class PostgresLog implements SharedLog {
     }
 
     private static Server server(ResultSet result) throws SQLException {
-        return new Server(result.getString("identity"), result.getLong("clock"));
+        return new Server(result.getString("identity"), result.getLong("clock"), 1);
     }
 
     private static Tail tail(ResultSet result, List<Row> rows, long appended) throws SQLException {

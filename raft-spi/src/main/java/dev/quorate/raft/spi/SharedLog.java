@@ -16,10 +16,15 @@ import org.apiguardian.api.API;
  * {@link Position#ORIGIN}. Calls return only durable rows. A row whose append was interrupted may become durable later,
  * at the latest together with a later row.
  *
+ * <p>In a store of format 2, an append adds a stamp to its data: the server's clock under the log's lock, in
+ * microseconds since 1970, as 8 bytes in big-endian order. The stamp is part of the row's data, and so of its link. An
+ * operator can upgrade a store of format 1, and a restore can undo that. Clients follow both by themselves.
+ *
  * <p>All methods are thread-safe and do not block. Each future completes within a bounded time, on any thread, and
  * fails only with a {@link SharedLogException}. A call that has failed may still take effect, also after later calls.
  * Appends, reads and the other calls do not wait for each other. Every call rejects a standby. After {@link #open},
- * every call also rejects a store with another ID or format, and tables that lack the store's row or the log.
+ * every call also rejects a store with another ID or an unknown format, and tables that lack the store's row or the
+ * log.
  */
 @API(status = API.Status.INTERNAL)
 public interface SharedLog extends AutoCloseable {
@@ -46,10 +51,11 @@ public interface SharedLog extends AutoCloseable {
     /**
      * The server that has answered a call.
      *
-     * @param identity changes with every restart, failover, restore and clone
-     * @param clockMicros the server's clock, since 1970
+     * @param identity changes with every restart, failover, restore, clone and upgrade
+     * @param clockMicros the server's clock, since 1970. If the call has stamped a row, it is that stamp
+     * @param format of the store: 1 or 2. It is constant for one identity, so a check of the identity covers it
      */
-    record Server(String identity, long clockMicros) {}
+    record Server(String identity, long clockMicros, int format) {}
 
     /** What the log has at the caller's position. A hole between the first and the last row fails the call. */
     enum Match {

@@ -11,6 +11,7 @@ import dev.quorate.raft.spi.SharedLog.Server;
 import dev.quorate.raft.spi.SharedLog.StoredSnapshot;
 import dev.quorate.raft.spi.SharedLog.Tail;
 import dev.quorate.raft.spi.SharedLogException.Kind;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #connect} complete at once. A simulation calls the statements itself, each of which is atomic.
  */
 public final class FakeDatabase implements LogDatabase {
+    private static final int NEW_FORMAT = 1;
     private static final int MAX_ROWS = 64;
     private static final int MAX_BYTES = 4 << 20;
 
@@ -37,7 +39,7 @@ public final class FakeDatabase implements LogDatabase {
         /** 0 if the store's row is missing. */
         public long storeId;
 
-        public int format = 1;
+        public int format = NEW_FORMAT;
         public long durable;
         public final TreeMap<Long, Row> rows = new TreeMap<>();
         /** The published snapshots by their rows. */
@@ -70,6 +72,9 @@ public final class FakeDatabase implements LogDatabase {
     }
 
     private final List<Client> clients = new CopyOnWriteArrayList<>();
+    /** The server as each unanswered append has seen it under the log's lock, by the number of its row. */
+    private final Map<Long, Server> inserters = new TreeMap<>();
+
     private final LongSupplier clockMicros;
     private final AtomicLong identities;
     private Tables tables = new Tables();
@@ -82,7 +87,12 @@ public final class FakeDatabase implements LogDatabase {
     }
 
     public FakeDatabase(long storeId, LongSupplier clockMicros) {
+        this(storeId, clockMicros, NEW_FORMAT);
+    }
+
+    public FakeDatabase(long storeId, LongSupplier clockMicros, int format) {
         this(clockMicros, new AtomicLong());
+        tables.format = format;
         tables.storeId = storeId;
         tables.rows.put(0L, new Row(Position.ORIGIN, Bytes.EMPTY));
     }
@@ -115,6 +125,14 @@ public final class FakeDatabase implements LogDatabase {
         identity = "server-" + identities.incrementAndGet();
     }
 
+    /** Gives a store of format 1 the format 2 and a new identity. An append that has inserted its row may still end. */
+    public synchronized void upgrade() {
+        if (tables.format == 1) {
+            tables.format = 2;
+            identity = "server-" + identities.incrementAndGet();
+        }
+    }
+
     public synchronized Tables backup() {
         return tables.copy();
     }
@@ -124,15 +142,18 @@ public final class FakeDatabase implements LogDatabase {
         restart();
     }
 
-    /** Restores without a change of the identity, as a resumed memory snapshot does. */
+    /** Restores without a change of the identity, as a resumed memory snapshot does, unless the format changes. */
     public synchronized void rewind(Tables backup) {
+        if (backup.format != tables.format) {
+            identity = "server-" + identities.incrementAndGet();
+        }
         tables = backup.copy();
     }
 
     /** Returns another server with the same data: a clone, or a promoted standby. */
     public synchronized FakeDatabase copy() {
         FakeDatabase copy = new FakeDatabase(clockMicros, identities);
-        copy.rewind(tables);
+        copy.tables = tables.copy();
         return copy;
     }
 
@@ -146,7 +167,7 @@ public final class FakeDatabase implements LogDatabase {
     }
 
     public synchronized Server server() {
-        return new Server(identity, clockMicros.getAsLong());
+        return new Server(identity, clockMicros.getAsLong(), tables.format);
     }
 
     /** Runs a statement after the checks that each call makes. */
@@ -160,7 +181,7 @@ public final class FakeDatabase implements LogDatabase {
         if (tables.storeId != storeId) {
             throw unusable("the tables hold another store");
         }
-        if (tables.format != 1) {
+        if (tables.format > 2) {
             throw unusable("the store has the newer format " + tables.format);
         }
         return statement.get();
@@ -181,7 +202,8 @@ public final class FakeDatabase implements LogDatabase {
                 }
             }
         }
-        return new Tail(server(), match, tables.durable, rows, appended);
+        Server inserter = inserters.remove(appended);
+        return new Tail(inserter == null ? server() : inserter, match, tables.durable, rows, appended);
     }
 
     /** The first step of an append. Returns the new row's number, or 0 if it is rejected. */
@@ -189,9 +211,21 @@ public final class FakeDatabase implements LogDatabase {
         if (match(known) != Match.PRESENT || !identity.equals(expected)) {
             return 0;
         }
-        Position next = tables.rows.lastEntry().getValue().position().next(data);
-        tables.rows.put(next.row(), new Row(next, data));
+        Server server = server();
+        Bytes stored = stored(data, server);
+        Position next = tables.rows.lastEntry().getValue().position().next(stored);
+        tables.rows.put(next.row(), new Row(next, stored));
+        inserters.put(next.row(), server);
         return next.row();
+    }
+
+    /** Returns what this server stores for the data of an append. */
+    public static Bytes stored(Bytes data, Server server) {
+        if (server.format() == 1) {
+            return data;
+        }
+        ByteBuffer row = ByteBuffer.allocate(data.length() + Long.BYTES);
+        return Bytes.wrap(row.put(data.toArray()).putLong(server.clockMicros()).array());
     }
 
     /** The second step of an append, which makes this row and all before it visible. */

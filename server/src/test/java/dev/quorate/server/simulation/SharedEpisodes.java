@@ -577,7 +577,7 @@ final class SharedEpisodes {
         switch (world.dice(4)) {
             case 0 -> tables().storeId++;
             case 1 -> tables().storeId = 0;
-            case 2 -> tables().format++;
+            case 2 -> tables().format = 3;
             default -> tables().rows.clear();
         }
         awaitReport(ProblemCode.DATABASE_UNUSABLE);

@@ -4,6 +4,7 @@ package dev.quorate.raft.spi.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.raft.spi.FakeDatabase;
 import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLog.Catalog;
 import dev.quorate.raft.spi.SharedLog.Match;
@@ -96,8 +97,9 @@ public abstract class SharedLogContract {
             Position last = positions.get(positions.size() - 1);
             Tail tail = await(log.append(identity, last, data, true));
             assertThat(tail.appended()).isEqualTo(last.row() + 1).isEqualTo(tail.head());
-            assertThat(tail.rows()).containsExactly(new Row(last.next(data), data));
-            positions.add(last.next(data));
+            Bytes stored = FakeDatabase.stored(data, tail.server());
+            assertThat(tail.rows()).containsExactly(new Row(last.next(stored), stored));
+            positions.add(last.next(stored));
         }
     }
 
@@ -148,7 +150,7 @@ public abstract class SharedLogContract {
         append(1, Bytes.EMPTY);
         append(2, Bytes.wrap(new byte[] {1, 0, -1, '\\', '\'', 2}, 1, 4));
         Tail tail = await(opened().append(identity, Position.ORIGIN, DATA, false));
-        positions.add(positions.get(3).next(DATA));
+        positions.add(positions.get(3).next(FakeDatabase.stored(DATA, tail.server())));
         assertThat(tail.appended()).isEqualTo(4);
         assertThat(tail.rows()).isEqualTo(read(0).rows()).map(Row::position).isEqualTo(positions.subList(1, 5));
     }
@@ -163,7 +165,9 @@ public abstract class SharedLogContract {
         Position last = Position.ORIGIN;
         while (last.row() < 60) {
             Row row = await(log.read(last)).rows().get(0);
-            last = last.next(Bytes.utf8("row " + numbers.indexOf(last.row() + 1)));
+            int call = numbers.indexOf(last.row() + 1);
+            SharedLog.Server server = await(calls.get(call)).server();
+            last = last.next(FakeDatabase.stored(Bytes.utf8("row " + call), server));
             assertThat(row.position()).isEqualTo(last);
         }
     }

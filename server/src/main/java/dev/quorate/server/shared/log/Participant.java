@@ -72,7 +72,7 @@ final class Participant implements SnapshotLoader.Host {
     private volatile ConsensusStatus status;
     private volatile List<Problem> problems = List.of();
 
-    private Server server = new Server("", 0);
+    private Server server = new Server("", 0, 1);
     private String verifiedIdentity = ""; // of the last server that had the last applied row
     private String confirmedIdentity = ""; // of the last server that has confirmed an append
     private boolean loading = true;
