@@ -37,7 +37,7 @@ final class StoreHasher {
         }
         while (true) {
             PublishedView view = store.readableView();
-            if (revision > 0 && revision < view.compactRevision()) {
+            if (revision > 0 && view.isCompacted(revision)) {
                 throw EtcdError.COMPACTED.exception();
             }
             if (revision > view.revision()) {

@@ -139,7 +139,7 @@ record Decision(boolean succeeded, List<RequestOp> ops, List<Decision> nested) {
             if (range.revision() > view.revision()) {
                 throw EtcdError.FUTURE_REV.exception();
             }
-            if (range.revision() != 0 && range.revision() < view.compactRevision()) {
+            if (range.revision() != 0 && view.isCompacted(range.revision())) {
                 throw EtcdError.COMPACTED.exception();
             }
         }

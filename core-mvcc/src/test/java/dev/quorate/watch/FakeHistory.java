@@ -8,6 +8,7 @@ import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.mvcc.Change;
 import dev.quorate.mvcc.ChangeVisitor;
+import dev.quorate.mvcc.Gaps;
 import dev.quorate.mvcc.RevisionChanges;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +81,11 @@ final class FakeHistory implements WatchHistory {
     @Override
     public synchronized long compactRevision() {
         return compactRevision;
+    }
+
+    @Override
+    public Gaps gaps() {
+        return Gaps.NONE;
     }
 
     @Override

@@ -4,6 +4,7 @@ package dev.quorate.server.apply;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.mvcc.ChangeVisitor;
+import dev.quorate.mvcc.Gaps;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.mvcc.StoreReplacedException;
 import dev.quorate.watch.WatchHistory;
@@ -45,6 +46,11 @@ public final class BlockingWatchHistory implements WatchHistory {
     public long compactRevision() {
         // A watch that began at the floor would get a progress notification for a revision that it has not received.
         return Math.max(floor < 0 ? floor : floor + 1, history.compactRevision());
+    }
+
+    @Override
+    public Gaps gaps() {
+        return history.gaps();
     }
 
     @Override
