@@ -31,8 +31,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Elections as queues of keys. The value of a key is what its candidate proclaims.
  *
- * <p>A pending campaign does not detect the expiry of its own lease. As in etcd, it then succeeds although its key is
- * gone. Source: etcd v3.7.1, {@code client/v3/concurrency/election.go}.
+ * <p>A pending campaign does not detect the expiry of its own lease. When its turn comes, it fails with
+ * {@code ELECTION_NOT_LEADER}, where etcd reports a second leader. Source: etcd v3.7.1,
+ * {@code client/v3/concurrency/election.go}.
  */
 final class ElectionService implements Elections {
     private final Kv kv;
@@ -82,6 +83,7 @@ final class ElectionService implements Elections {
                     : replaceValue(leader, value);
             return proclaimed
                     .thenCompose(done -> queue.awaitTurn(name, createRevision - 1, result))
+                    .thenCompose(turn -> queue.requireKey(key, createRevision, EtcdError.ELECTION_NOT_LEADER, result))
                     .whenComplete((turn, failure) -> {
                         if (failure != null && result.isDone()) {
                             executeIfOwner(leader, deletion(key));
@@ -149,8 +151,8 @@ final class ElectionService implements Elections {
 
     @Override
     public Observation observe(Bytes name, Observer observer) {
-        LeaderObservation observation = new LeaderObservation(kv, watches, name, observer, faults);
-        observation.start();
+        LeaderObservation observation = new LeaderObservation(queue, watches, name, observer, faults);
+        observation.start(kv.range(KeyQueue.first(name)));
         return () -> observation.end(new CancellationException());
     }
 }

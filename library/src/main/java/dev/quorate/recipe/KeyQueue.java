@@ -13,6 +13,8 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.LeaseGrantResponse;
 import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.SortOrder;
 import dev.quorate.api.model.SortTarget;
 import dev.quorate.api.model.WatchCreateRequest;
@@ -20,12 +22,13 @@ import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.problem.QuotaReport;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 
 /**
  * Queue of participants, the base of locks and elections. Each participant creates a key under a common prefix. The
  * participant with the lowest create revision is first; each other one waits until all keys with a lower create
- * revision are deleted.
+ * revision are deleted. Unlike in etcd, a participant keeps waiting after a compacted watch or a read that timed out.
  *
  * <p>Source: etcd v3.7.1, {@code client/v3/concurrency/key.go}.
  */
@@ -36,11 +39,13 @@ public final class KeyQueue {
     private final Kv kv;
     private final Watches watches;
     private final Leases leases;
+    private final Recipes.Delays delays;
 
-    KeyQueue(Kv kv, Watches watches, Leases leases) {
+    KeyQueue(Kv kv, Watches watches, Leases leases, Recipes.Delays delays) {
         this.kv = kv;
         this.watches = watches;
         this.leases = leases;
+        this.delays = delays;
     }
 
     static Bytes prefix(Bytes name) {
@@ -87,7 +92,7 @@ public final class KeyQueue {
                 .createRevisions(0, createRevisionMax)
                 .limit(1)
                 .build();
-        return kv.range(request).thenCompose(last -> {
+        return read(request, until).thenCompose(last -> {
             if (last.kvs().isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -97,7 +102,56 @@ public final class KeyQueue {
         });
     }
 
-    /** Waits until a key is deleted. Fails if the watch ends, or as {@link #awaitTurn} does. */
+    /** Fails with the given error unless a key still has its create revision. A key that was created again is last. */
+    CompletableFuture<ResponseHeader> requireKey(
+            Bytes key, long createRevision, EtcdError lost, CompletableFuture<?> until) {
+        return read(RangeRequest.of(key), until).thenApply(own -> {
+            if (own.kvs().isEmpty() || own.kvs().get(0).createRevision() != createRevision) {
+                throw lost.exception();
+            }
+            return own.header();
+        });
+    }
+
+    /**
+     * Retries a read while the member is unavailable, as after a loss in the database. Fails at once when {@code until}
+     * completes, because a late deletion of the caller's key could hit a retry that has adopted it.
+     */
+    private CompletableFuture<RangeResponse> read(RangeRequest request, CompletableFuture<?> until) {
+        CompletableFuture<RangeResponse> result = new CompletableFuture<>();
+        until.whenComplete((done, failure) -> result.cancel(false));
+        attempt(request, result, 0);
+        return result;
+    }
+
+    /** Retries a read until its result is complete, which the caller may cancel. */
+    void attempt(RangeRequest request, CompletableFuture<RangeResponse> result, int failures) {
+        if (result.isDone()) {
+            return;
+        }
+        Attempts.start(() -> kv.range(request)).whenComplete((found, failure) -> {
+            if (failure == null) {
+                result.complete(found);
+            } else if (Transients.ofQueue(EtcdException.causeOf(failure))) {
+                afterPause(failures, result, () -> attempt(request, result, failures + 1));
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+    }
+
+    /** Runs a step after a pause that grows with the number of failures. Fails the result if the member stops. */
+    void afterPause(int failures, CompletableFuture<?> result, Runnable step) {
+        delays.afterMillis(TimeUnit.NANOSECONDS.toMillis(Transients.recipePauseNanos(failures)))
+                .thenRun(step)
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        result.completeExceptionally(failure);
+                    }
+                });
+    }
+
+    /** Waits until a key is deleted, or a compaction may hide that. Fails if the watch ends for another reason. */
     private CompletableFuture<Void> awaitDeletion(Bytes key, long fromRevision, CompletableFuture<?> until) {
         CompletableFuture<Void> gone = new CompletableFuture<>();
         SingleWatch.open(
@@ -111,8 +165,10 @@ public final class KeyQueue {
         return gone;
     }
 
-    private static void onResponse(WatchResponse response, CompletableFuture<Void> gone) {
-        if (response.canceled()) {
+    private void onResponse(WatchResponse response, CompletableFuture<Void> gone) {
+        if (response.compactRevision() != 0) {
+            afterPause(0, gone, () -> gone.complete(null));
+        } else if (response.canceled()) {
             gone.completeExceptionally(watchFailure(response));
         } else if (response.events().stream().anyMatch(event -> event.type() == EventType.DELETE)) {
             gone.complete(null);

@@ -3,7 +3,6 @@ package dev.quorate.recipe;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Elections.Observer;
-import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
@@ -16,42 +15,59 @@ import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.platform.FaultHandler;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the leaders of one election to an observer. Reads the current leader, watches its key until it is deleted,
- * and starts again. Without a leader, it watches the prefix for the first put. An exception from the observer ends the
- * observation.
+ * Reports the leaders of one election to an observer. Reads the current leader, watches its key until it is deleted or
+ * the watch is compacted, and starts again. Without a leader, it watches the prefix for the first put. An exception
+ * from the observer ends the observation.
  */
 final class LeaderObservation {
-    private final Kv kv;
+    private final KeyQueue queue;
     private final Watches watches;
     private final Bytes name;
     private final Observer observer;
     private final FaultHandler faults;
     private final Steps restarts = new Steps(this::end);
     private @Nullable SingleWatch watching;
+    private @Nullable CompletableFuture<RangeResponse> reading;
+    private @Nullable KeyValue reported;
     private boolean ended;
 
-    LeaderObservation(Kv kv, Watches watches, Bytes name, Observer observer, FaultHandler faults) {
-        this.kv = kv;
+    LeaderObservation(KeyQueue queue, Watches watches, Bytes name, Observer observer, FaultHandler faults) {
+        this.queue = queue;
         this.watches = watches;
         this.name = name;
         this.observer = observer;
         this.faults = faults;
     }
 
-    void start() {
-        kv.range(KeyQueue.first(name))
-                .whenComplete((found, failure) -> faults.guard(() -> {
-                            if (failure != null) {
-                                end(KeyQueue.toClientError(failure));
-                            } else {
-                                follow(found);
-                            }
-                        })
-                        .run()); // the future would swallow an exception
+    /** @param read a read of the first key */
+    void start(CompletableFuture<RangeResponse> read) {
+        read.whenComplete((found, failure) -> faults.guard(() -> {
+                    if (failure != null) {
+                        end(KeyQueue.toClientError(failure));
+                    } else {
+                        follow(found);
+                    }
+                })
+                .run()); // the future would swallow an exception
+    }
+
+    private void restart(boolean pause) {
+        stopWatching();
+        CompletableFuture<RangeResponse> read = new CompletableFuture<>();
+        synchronized (this) {
+            if (ended) {
+                return;
+            }
+            reading = read;
+        }
+        start(read);
+        Runnable attempt = () -> queue.attempt(KeyQueue.first(name), read, 0);
+        restarts.execute(pause ? () -> queue.afterPause(0, read, attempt) : attempt);
     }
 
     private void follow(RangeResponse found) {
@@ -67,9 +83,10 @@ final class LeaderObservation {
 
     private void notifyObserver(LeaderResponse leader) {
         synchronized (this) {
-            if (ended) {
+            if (ended || leader.kv().equals(reported)) {
                 return;
             }
+            reported = leader.kv();
         }
         faults.call(() -> observer.onLeader(leader), this::end);
     }
@@ -95,8 +112,7 @@ final class LeaderObservation {
     private void onLeaderChange(WatchResponse response) {
         for (Event event : response.events()) {
             if (event.type() == EventType.DELETE) {
-                stopWatching();
-                restarts.execute(this::start);
+                restart(false);
                 return;
             }
             notifyObserver(new LeaderResponse(response.header(), event.kv()));
@@ -108,7 +124,9 @@ final class LeaderObservation {
                 watches,
                 request,
                 response -> {
-                    if (response.canceled()) {
+                    if (response.compactRevision() != 0) {
+                        restart(true);
+                    } else if (response.canceled()) {
                         end(KeyQueue.toClientError(KeyQueue.watchFailure(response)));
                     } else {
                         consumer.accept(response);
@@ -145,11 +163,16 @@ final class LeaderObservation {
     }
 
     void end(Throwable cause) {
+        CompletableFuture<RangeResponse> read;
         synchronized (this) {
             if (ended) {
                 return;
             }
             ended = true;
+            read = reading;
+        }
+        if (read != null) {
+            read.cancel(false);
         }
         stopWatching();
         if (!(cause instanceof CancellationException)) {

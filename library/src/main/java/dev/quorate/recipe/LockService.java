@@ -3,6 +3,7 @@ package dev.quorate.recipe;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Locks;
 import dev.quorate.api.model.Compare;
@@ -72,18 +73,19 @@ final class LockService implements Locks {
     private CompletableFuture<LockResponse> awaitOwnership(
             Bytes name, Bytes key, long createRevision, CompletableFuture<LockResponse> answer) {
         return queue.awaitTurn(name, createRevision - 1, answer)
-                .whenComplete((turn, failure) -> {
-                    if (failure != null) {
+                .thenCompose(turn -> queue.requireKey(key, createRevision, EtcdError.MUTEX_SESSION_EXPIRED, answer))
+                .whenComplete((header, failure) -> {
+                    if (failure != null && !leavesKey(EtcdException.causeOf(failure))) {
                         deleteKey(key);
                     }
                 })
-                .thenCompose(turn -> kv.range(RangeRequest.of(key)))
-                .thenApply(own -> {
-                    if (own.kvs().isEmpty()) {
-                        throw EtcdError.MUTEX_SESSION_EXPIRED.exception();
-                    }
-                    return new LockResponse(own.header(), key);
-                });
+                .thenApply(header -> new LockResponse(header, key));
+    }
+
+    /** After these failures, the key may belong to a retry of the client. */
+    private static boolean leavesKey(Throwable failure) {
+        return failure instanceof EtcdException known
+                && (known.is(EtcdError.STOPPED) || known.is(EtcdError.MUTEX_SESSION_EXPIRED));
     }
 
     private void deleteKey(Bytes key) {

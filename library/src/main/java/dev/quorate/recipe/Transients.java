@@ -70,6 +70,11 @@ public final class Transients {
                         || known.is(EtcdError.AUTH_OLD_REVISION));
     }
 
+    /** Returns whether a waiting call of etcd's lock or election service reads again. It cannot renew its token. */
+    static boolean ofQueue(Throwable failure) {
+        return ofWatch(failure) && !((EtcdException) failure).is(EtcdError.AUTH_OLD_REVISION);
+    }
+
     /** Returns whether the check of a remote store's history is repeated. Only a closed client cancels it. */
     static boolean ofCheck(Throwable failure) {
         return ofRecipe(failure) && ((EtcdException) EtcdException.causeOf(failure)).code() != StatusCode.CANCELED;

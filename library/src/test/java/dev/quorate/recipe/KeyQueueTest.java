@@ -51,7 +51,8 @@ class KeyQueueTest {
                 streams.add(stream);
                 return stream;
             },
-            fake(Leases.class, argument -> grant((LeaseGrantRequest) argument)));
+            fake(Leases.class, argument -> grant((LeaseGrantRequest) argument)),
+            millis -> new CompletableFuture<>());
 
     @Test
     void predecessorsThatLeaveAtOnceDoNotDeepenTheStack() {
@@ -65,7 +66,8 @@ class KeyQueueTest {
                 store.delete(key);
             });
         }
-        KeyQueue leaving = new KeyQueue(store.services.kv(), store.services.watches(), store.services.leases());
+        KeyQueue leaving =
+                new KeyQueue(store.services.kv(), store.services.watches(), store.services.leases(), store::after);
         assertThat(leaving.awaitTurn(NAME, 20, cancelled)).isCompleted();
         assertThat(depths.get(19)).isEqualTo(depths.get(5));
     }
@@ -200,14 +202,6 @@ class KeyQueueTest {
         cancelled.complete(null);
         assertThatThrownBy(turn::join).hasCauseInstanceOf(CancellationException.class);
         assertThat(watchedKeys()).isEmpty();
-    }
-
-    @Test
-    void failsIfItsWatchWasCompacted() {
-        createRevisions.put(key(1), 2L);
-        CompletableFuture<Void> turn = queue.awaitTurn(NAME, 3, cancelled);
-        streams.get(0).send(50, Events.EMPTY);
-        assertThatThrownBy(turn::join).hasMessageContaining(EtcdError.COMPACTED.text());
     }
 
     @Test

@@ -160,6 +160,7 @@ public final class LeasedStore implements Scheduler {
         return switch (method) {
             case "range" -> range((RangeRequest) argument);
             case "txn" -> txn((TxnRequest) argument);
+            case "deleteRange" -> delete((DeleteRangeRequest) argument);
             case "grant" -> {
                 leases.add(++lastLease);
                 yield new LeaseGrantResponse(header(), lastLease, ((LeaseGrantRequest) argument).ttlSeconds());
@@ -262,6 +263,12 @@ public final class LeasedStore implements Scheduler {
         timers.add(timer);
         timers.sort(Comparator.comparingLong(Timer::dueNanos));
         return timer.handle;
+    }
+
+    CompletableFuture<Void> after(long millis) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        var unused = schedule(() -> over.complete(null), TimeUnit.MILLISECONDS.toNanos(millis));
+        return over;
     }
 
     void pass(long millis) {

@@ -18,7 +18,7 @@ import org.apiguardian.api.API;
  *
  * <ul>
  *   <li>Nothing renews the lease, and the leader is not notified when it expires.
- *   <li>A campaign succeeds even if its lease has ended while it waited, so two campaigns can succeed at once.
+ *   <li>At etcd, a campaign succeeds even if its lease has ended while it waited, so two can succeed at once.
  *   <li>Campaigns with the same lease share one key, so they do not exclude each other.
  * </ul>
  *
@@ -33,7 +33,7 @@ public interface Elections {
      *
      * @param lease lease that bounds the leadership; 0 grants one with a TTL of 60 seconds, which is not renewed
      * @param value value to publish as leader
-     * @return the response, once elected
+     * @return the response, once elected. Fails with {@code ELECTION_NOT_LEADER} if its key was deleted meanwhile
      */
     CompletableFuture<CampaignResponse> campaign(Bytes name, long lease, Bytes value);
 

@@ -2,8 +2,6 @@
 package dev.quorate.ctl.recipe;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.error.EtcdError;
-import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Elections;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.KeyValues;
@@ -21,7 +19,9 @@ import dev.quorate.ctl.session.Session;
 import dev.quorate.recipe.Recipes;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 
 /** {@code elect}: takes part in an election, or prints its leaders. */
 final class ElectCommand {
@@ -68,8 +68,10 @@ final class ElectCommand {
     private static void listen(Client client, Bytes name, Display display, Console console) {
         BlockingQueue<Object> news = new LinkedBlockingQueue<>(); // leaders, failures and the signal
         Services services = client.services();
+        Recipes.Delays delays = millis -> CompletableFuture.runAsync(
+                () -> {}, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run));
         // works on keys, as etcdctl does, so that it can move to another member
-        Elections elections = Recipes.of(services.kv(), services.watches(), services.leases(), news::add)
+        Elections elections = Recipes.of(services.kv(), services.watches(), services.leases(), delays, news::add)
                 .elections();
         Elections.Observer observer = new Elections.Observer() {
             @Override
@@ -89,9 +91,6 @@ final class ElectCommand {
                 if (next instanceof LeaderResponse leader) {
                     display.show(KvReports.of(
                             new RangeResponse(leader.header(), KeyValues.of(List.of(leader.kv())), false, 0)));
-                } else if (next instanceof EtcdException failure
-                        && EtcdError.COMPACTED.text().equals(failure.getMessage())) { // it has lost its code
-                    elections.observe(name, observer);
                 } else {
                     throw new ExitException(ExitException.FAILED, "elect: observer lost");
                 }

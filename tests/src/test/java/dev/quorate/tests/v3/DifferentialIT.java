@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *       stream are batched meanwhile;
  *   <li>whether new events of several revisions share a response, which Quorate allows while many responses wait;
  *   <li>streamed ranges with a negative limit, which Quorate sends in pages like those without a limit;
+ *   <li>the success of a waiting lock or campaign whose key was deleted, where Quorate must fail;
  *   <li>server reflection, which etcd does not offer.
  * </ul>
  */

@@ -76,7 +76,7 @@ final class LockSteps {
 
     List<Step> next() {
         ByteString name = ByteString.copyFromUtf8(dice.pick(NAMES));
-        boolean election = name.toStringUtf8().contains("vote");
+        boolean election = isElection(name);
         long lease = FIRST_LEASE + dice.below(LEASES + (dice.oneIn(20) ? 1 : 0));
         return switch (dice.below(14)) {
             case 0, 1 -> List.of(LeaseRequests.grant(lease, 2000 + dice.below(50)));
@@ -270,11 +270,7 @@ final class LockSteps {
         List<Step> steps = new ArrayList<>();
         waiters.forEach((number, waiter) -> {
             if (queue(waiter.name, waiter.createRevision - 1).isEmpty()) {
-                steps.add(changing(Step.named(
-                                "waiter " + number + " completes",
-                                server -> requireNonNull(server.waiting.remove(number))
-                                        .await()))
-                        .then(result -> waiters.remove(number)));
+                steps.add(changing(completion(number, waiter)).then(result -> waiters.remove(number)));
             } else {
                 steps.add(Step.named(
                         "waiter " + number + " is pending",
@@ -297,6 +293,25 @@ final class LockSteps {
             }
         });
         return steps;
+    }
+
+    private static boolean isElection(ByteString name) {
+        return name.toStringUtf8().contains("vote");
+    }
+
+    /** A waiter that has lost its key must fail at Quorate. At etcd, only a lock fails, and only without a new key. */
+    private Step completion(int number, Waiter waiter) {
+        RangeResponse own =
+                state.read(RangeRequest.newBuilder().setKey(waiter.key).build());
+        boolean election = isElection(waiter.name);
+        boolean differs = own.getCount() == 0 ? election : own.getKvs(0).getCreateRevision() != waiter.createRevision;
+        String error = "ERROR UNKNOWN: " + (election ? "election: not leader\n" : "mutex: session is expired\n");
+        return Step.named("waiter " + number + " completes", server -> {
+            StepResult result = requireNonNull(server.waiting.remove(number)).await();
+            boolean wonAtEtcd =
+                    server.name().equals("etcd") && !result.messages().isEmpty();
+            return differs && wonAtEtcd ? StepResult.of(error) : result;
+        });
     }
 
     /** Resets the state after all calls were canceled. */
