@@ -18,24 +18,18 @@ import dev.quorate.raft.spi.SharedLog.Server;
 import dev.quorate.raft.spi.SharedLog.Tail;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.raft.spi.SharedLogException.Kind;
+import dev.quorate.server.shared.log.Phase.Unlogged;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The protocol of one instance. Confined to the {@link Loop}, except for the status and the problems.
- *
- * <pre>
- * load a snapshot ──► catch up ──► append a hello, and apply it ──► joined: append batches, confirm reads
- *        ▲               ▲───────────── a new identity, or dropped ───┤
- *        └─────────────────────── the last row is lost or truncated ──┘
- * </pre>
+ * The protocol of one instance, through its {@linkplain Phase phases}. Confined to the {@link Loop}, except for the
+ * status and the problems.
  */
 final class Participant implements SnapshotLoader.Host {
     private static final Logger LOG = Logs.of(Participant.class);
@@ -45,10 +39,8 @@ final class Participant implements SnapshotLoader.Host {
     private static final long CONFIRMATION_NANOS = 15 * Loop.SECOND;
 
     private static final long OUTAGE_NANOS = 2 * Loop.SECOND;
-    private static final long LOSS_REPORT_NANOS = TimeUnit.MINUTES.toNanos(15);
     private static final long CLOCK_TOLERANCE_MICROS = TimeUnit.MINUTES.toMicros(1);
     private static final int APPLIED_ENTRIES_MAX = 256;
-    private static final int REPLACED_MAX = 256;
 
     final Fold fold = new Fold();
     final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -67,33 +59,19 @@ final class Participant implements SnapshotLoader.Host {
     private final SnapshotKeeper keeper;
     private final Lane queries;
     private final Lane appends;
-    private final Set<String> replaced = new LinkedHashSet<>();
+    private final ReplacedServers replaced = new ReplacedServers();
+    private final Losses losses = new Losses();
     private volatile SharedConsensus.Contact contact;
     private volatile ConsensusStatus status;
     private volatile List<Problem> problems = List.of();
 
-    private Server server = new Server("", 0, 1);
+    private Phase phase = new Phase.Loading(Unlogged.NONE);
+    private Attachment attachment = new Attachment(new Server("", 0, 0));
     private String verifiedIdentity = ""; // of the last server that had the last applied row
-    private String confirmedIdentity = ""; // of the last server that has confirmed an append
-    private boolean loading = true;
-    private boolean serving; // it has joined since the last load
-    private boolean waited; // for the database, while it was not serving
     private boolean leaving;
-    private long floor; // until a raise above this revision, the replica is suspended
-    private @Nullable Problem loss;
-    private long lossNanos;
-    private long losses;
 
-    // These hold for one identity and one load.
-    private long head = Long.MAX_VALUE;
-    private long helloRow; // 0 until a hello is confirmed
-    private long confirmedRow; // of the last own append that has succeeded
-    private boolean blocked; // the next row is an own one that no append has confirmed
-
-    private long confirmedNanos; // when that append was sent
     private long appendDueNanos; // since when an append should have succeeded
     private long currentNanos; // all rows that were durable at this time are applied
-    private long hintedRow;
     private boolean hintsWork;
     private boolean pollDue;
     private boolean appendDue;
@@ -135,11 +113,11 @@ final class Participant implements SnapshotLoader.Host {
 
     void hinted(long row) {
         hintsWork = true;
-        hintedRow = Math.max(hintedRow, row);
+        attachment.hintedRow = Math.max(attachment.hintedRow, row);
     }
 
     void waited() {
-        waited = true;
+        phase = phase.with(new Unlogged(phase.unlogged().floor(), true));
     }
 
     void leave() {
@@ -154,20 +132,26 @@ final class Participant implements SnapshotLoader.Host {
 
     void tick() {
         long now = loop.now();
-        pollDue |= !hintsWork || hintedRow > row() || now - currentNanos >= Loop.SECOND;
+        pollDue |= !hintsWork || attachment.hintedRow > row() || now - currentNanos >= Loop.SECOND;
         presence.forgetAbsent();
         if (isJoined()) {
-            appendDue |= now - confirmedNanos >= heartbeatNanos()
+            appendDue |= now - attachment.confirmedNanos >= heartbeatNanos()
                     || !presence.dueItems(currentNanos).isEmpty();
             appendDue |= leads() && replica.checkLeases();
         }
-        waited |= !serving && trouble() != null;
+        if (!isServing() && trouble() != null) {
+            waited();
+        }
         problems = findProblems(now);
-        contact = new SharedConsensus.Contact(trouble() == null, currentNanos, losses);
+        contact = new SharedConsensus.Contact(trouble() == null, currentNanos, losses.count());
     }
 
     private long row() {
         return fold.position.row();
+    }
+
+    private boolean isServing() {
+        return phase instanceof Phase.Serving;
     }
 
     private boolean leads() {
@@ -180,21 +164,19 @@ final class Participant implements SnapshotLoader.Host {
 
     /** Returns whether the own hello under the current identity is applied, and with it any raise that was due. */
     private boolean isJoined() {
-        return helloRow != 0 && row() >= helloRow && fold.instances.containsKey(self);
+        return attachment.helloRow != 0 && row() >= attachment.helloRow && fold.instances.containsKey(self);
     }
 
     private boolean mayConfirmReads() {
-        return isJoined() && loop.now() - confirmedNanos <= CONFIRMATION_NANOS;
+        return isJoined() && loop.now() - attachment.confirmedNanos <= CONFIRMATION_NANOS;
     }
 
     /** Makes the calls that are due. */
     void work() {
-        if (isJoined() && !serving) {
-            serving = true;
-            floor = 0;
-            presence.inherit(server.clockMicros(), loop.now());
-            outageDue |= waited && (leads() || presence.isLeaderSilent(loop.now()));
-            waited = false;
+        if (isJoined() && phase instanceof Phase.Joining joining) {
+            phase = new Phase.Serving();
+            presence.inherit(attachment.server.clockMicros(), loop.now());
+            outageDue |= joining.unlogged().waited() && (leads() || presence.isLeaderSilent(loop.now()));
             replica.resume(fold.quota());
         }
         publishStatus();
@@ -203,16 +185,17 @@ final class Participant implements SnapshotLoader.Host {
             reads.confirm(row(), fold.index);
         }
         SharedLogException failure = queries.failure();
+        boolean loading = phase instanceof Phase.Loading;
         boolean writes = !loading && (failure == null || failure.kind() != Kind.UNUSABLE);
         boolean keeps = writes && isJoined() && !presence.differs() && (leads() || keeper.owesSnapshot());
         if (keeps) {
-            keeper.step(server.identity(), loop.now());
+            keeper.step(attachment.identity(), loop.now());
         } else {
             keeper.reset();
         }
         if (leaving && (!writes || (!fold.instances.containsKey(self) && appends.isFree()))) {
             left.complete(null);
-        } else if (writes && appends.isFree() && row() >= confirmedRow) {
+        } else if (writes && appends.isFree() && row() >= attachment.confirmedRow) {
             appendIfDue(leaving && !outbox.hasProposals() && !(keeps && keeper.isBusy()));
         }
         if (queries.isFree() && loading) {
@@ -224,34 +207,36 @@ final class Participant implements SnapshotLoader.Host {
 
     /** An append also returns the rows of others, so a hint waits for it. */
     private boolean isQueryDue() {
-        boolean behind = head > row() || (hintedRow > row() && appends.isFree());
-        return pollDue || (behind && !blocked) || (reads.needQuery() && mayConfirmReads());
+        boolean behind = attachment.head > row() || (attachment.hintedRow > row() && appends.isFree());
+        return pollDue || (behind && !attachment.blocked) || (reads.needQuery() && mayConfirmReads());
     }
 
     private void query() {
         Position known = fold.position;
         long sentNanos = loop.now();
-        long durableRow = confirmedRow;
-        long hinted = hintedRow;
+        long durableRow = attachment.confirmedRow;
+        long hinted = attachment.hintedRow;
         pollDue = false;
         reads.beginQuery();
         queries.await(log.read(known), tail -> {
             boolean same = meet(tail.server());
-            hintedRow = hintedRow == hinted ? Math.min(hinted, tail.head()) : hintedRow;
+            attachment.hintedRow =
+                    attachment.hintedRow == hinted ? Math.min(hinted, tail.head()) : attachment.hintedRow;
             long index = fold.index;
             if (same && tail.head() < durableRow) {
                 reload(tail, true);
             } else if (take(known, tail, sentNanos) && mayConfirmReads()) {
                 reads.answered(tail.head());
             }
-            hintsWork &= fold.index == index || hintedRow > known.row();
+            hintsWork &= fold.index == index || attachment.hintedRow > known.row();
         });
     }
 
     private void appendIfDue(boolean leaves) {
         long now = loop.now();
         if (!isJoined()) {
-            if (row() >= head || blocked) { // a row that is not understood must stop the instance before it writes
+            if (row() >= attachment.head
+                    || attachment.blocked) { // a row that is not understood must stop the instance before it writes
                 append(0, 0, List.of(hello().item()));
             }
             return;
@@ -284,7 +269,8 @@ final class Participant implements SnapshotLoader.Host {
         } else {
             SnapshotLoader.requireCapacity(replica, "the quota of the store has", fold.quotaWith(limits), 1);
         }
-        return new Batch.Hello(server.identity(), floor, firstRaise, limits, replica.memberRecord());
+        return new Batch.Hello(
+                attachment.identity(), phase.unlogged().floor(), firstRaise, limits, replica.memberRecord());
     }
 
     private void append(long session, long sequence, List<Batch.Item> items) {
@@ -292,19 +278,14 @@ final class Participant implements SnapshotLoader.Host {
         long sentNanos = loop.now();
         appendDueNanos = sentNanos - appendDueNanos < 0 ? sentNanos : appendDueNanos;
         var progress = new Batch.Progress(
-                known.row(), fold.index, replica.sumAt(fold.index).orElseThrow(), server.clockMicros());
+                known.row(), fold.index, replica.sumAt(fold.index).orElseThrow(), attachment.server.clockMicros());
         Bytes data = new Batch(self, session, sequence, progress, items).encode();
-        appends.await(log.append(server.identity(), known, data, !items.isEmpty()), tail -> {
+        appends.await(log.append(attachment.identity(), known, data, !items.isEmpty()), tail -> {
             long tookNanos = loop.now() - appendDueNanos;
             boolean confirmed = meet(tail.server()) && tail.appended() != 0;
             if (confirmed) {
-                if (!confirmedIdentity.equals(server.identity())) {
-                    replace(confirmedIdentity);
-                    confirmedIdentity = server.identity();
-                }
-                confirmedRow = tail.appended();
-                confirmedNanos = sentNanos;
-                helloRow = session == 0 ? confirmedRow : helloRow;
+                replaced.confirmedBy(attachment.identity());
+                attachment.confirm(tail.appended(), sentNanos, session == 0);
             }
             if (take(known, tail, sentNanos) && confirmed) {
                 appended(tookNanos);
@@ -318,61 +299,39 @@ final class Participant implements SnapshotLoader.Host {
             // A new leader may not have seen the outage. If the leader has kept writing, only this instance was
             // disconnected.
             boolean leaderFailed = fold.term != appendedTerm || presence.isLeaderSilent(loop.now());
-            outageDue |= serving && (leads() || (leaderFailed && appends.failure() != null));
+            outageDue |= isServing() && (leads() || (leaderFailed && appends.failure() != null));
             presence.excuseAll(loop.now());
         }
         appendedTerm = fold.term;
-        appendDue = serving
+        appendDue = isServing()
                 && replica.appended(outage || appends.failure() != null ? Math.max(1, tookNanos) : 0, outage, leads());
         appendDueNanos = loop.now() + heartbeatNanos();
     }
 
     /** Takes note of the server that has answered. Returns whether it has the same identity as before. */
     private boolean meet(Server answering) {
-        if (answering.identity().equals(server.identity())) {
-            server = answering;
+        if (answering.identity().equals(attachment.identity())) {
+            attachment.server = answering;
             return true;
         }
-        if (!server.identity().isEmpty()) {
+        if (!attachment.identity().isEmpty()) {
             log.reconnect(); // other connections may lead to another server
-            fold.identities.stream()
-                    .filter(one -> !one.equals(fold.identities.getLast()))
-                    .forEach(this::replace);
-            if (replaced.contains(answering.identity())) {
-                throw new SharedLogException(
-                        Kind.UNUSABLE,
-                        "a database server has answered that another one had replaced, so two servers may act as the primary",
-                        "let the URL lead only to the current primary. If the former one is meant to be the primary again, restart it");
-            }
+            replaced.requireCurrent(answering.identity(), fold.identities);
             LOG.warn(
                     "the database was restarted, restored or replaced, so the revision is raised and watches end as compacted");
         }
-        server = answering;
         presence.excuseAll(loop.now());
-        beginAgain();
+        attach(answering);
         return false;
     }
 
-    /**
-     * Only a later hello shows that a server was replaced. A mere answer of another one may come from a deposed
-     * primary.
-     */
-    private void replace(String identity) {
-        if (replaced.add(identity) && replaced.size() > REPLACED_MAX) {
-            replaced.remove(replaced.iterator().next());
-        }
-    }
-
-    private void beginAgain() {
+    /** Forgets all answers so far, so that the instance has to append a hello again. */
+    private void attach(Server server) {
         queries.discard();
         appends.discard();
         keeper.reset();
         reads.forgetAnswers();
-        head = Long.MAX_VALUE;
-        helloRow = 0;
-        confirmedRow = 0;
-        hintedRow = 0;
-        blocked = false;
+        attachment = new Attachment(server);
     }
 
     /** Applies the new rows of an answer. Returns false if it does not continue the position that the call had. */
@@ -393,15 +352,15 @@ final class Participant implements SnapshotLoader.Host {
         if (tail.rows().isEmpty() && tail.head() > known.row()) {
             throw Batch.corrupt("row " + (known.row() + 1) + " of the log was deleted");
         }
-        head = Math.max(tail.head(), confirmedRow);
-        blocked = false;
+        attachment.head = Math.max(tail.head(), attachment.confirmedRow);
+        attachment.blocked = false;
         if (last.row() >= row()) {
             int applied = (int) (row() - known.row()); // from the answer to another call
             if (applied > 0 && !tail.rows().get(applied - 1).position().equals(fold.position)) {
                 reload(tail, true);
                 return false;
             }
-            verifiedIdentity = server.identity();
+            verifiedIdentity = attachment.identity();
             fold(tail.rows().subList(applied, tail.rows().size()));
         }
         if (row() >= tail.head() && sentNanos - currentNanos > 0) {
@@ -423,8 +382,8 @@ final class Participant implements SnapshotLoader.Host {
                     && batch.sequence() == outbox.sequence()
                     && fold.counts(batch);
             // The row may be visible only because its wait for the standby was interrupted.
-            blocked = own && row() >= confirmedRow;
-            if (blocked) {
+            attachment.blocked = own && row() >= attachment.confirmedRow;
+            if (attachment.blocked) {
                 break;
             }
             if (entries.size() >= APPLIED_ENTRIES_MAX) {
@@ -460,12 +419,12 @@ final class Participant implements SnapshotLoader.Host {
 
     /** @param lost whether rows are known to be lost; otherwise the last applied row was truncated */
     private void reload(Tail tail, boolean lost) {
-        if (lost && ready.isDone() && floor == 0) {
-            lossNanos = loop.now();
-            losses++;
-            loss = ProblemCode.DATABASE_LOSS.of("the database has lost at least " + Math.max(1, row() - tail.head())
-                    + " rows of the log, which this instance had applied up to row " + row() + " and revision "
-                    + replica.revision());
+        if (lost && ready.isDone() && phase.unlogged().floor() == 0) {
+            losses.witnessed(
+                    "the database has lost at least " + Math.max(1, row() - tail.head())
+                            + " rows of the log, which this instance had applied up to row " + row() + " and revision "
+                            + replica.revision(),
+                    loop.now());
         }
         if (lost) {
             suspend();
@@ -480,9 +439,8 @@ final class Participant implements SnapshotLoader.Host {
         LOG.atInfo()
                 .addKeyValue("row", row())
                 .log("the database no longer has the last applied row, so the store is loaded again");
-        loading = true;
-        serving = false;
-        beginAgain();
+        phase = new Phase.Loading(phase.unlogged());
+        attach(attachment.server);
         outbox.settle();
         outbox.dropWaiting(DropReason.NO_LEADER);
         replica.abandonProposals();
@@ -490,23 +448,22 @@ final class Participant implements SnapshotLoader.Host {
 
     private void suspend() {
         if (row() > 0) {
-            floor = replica.suspend();
-            serving = false;
-            helloRow = 0;
+            phase = phase.with(new Unlogged(replica.suspend(), phase.unlogged().waited()));
+            attachment.helloRow = 0;
         }
     }
 
     @Override
     public void loading(Server answering, Position position) {
         meet(answering);
-        if (!verifiedIdentity.equals(server.identity()) || position.row() <= row()) {
+        if (!verifiedIdentity.equals(attachment.identity()) || position.row() <= row()) {
             suspend(); // nothing shows that the snapshot continues the local state
         }
     }
 
     @Override
     public void loaded(boolean skippedCorrupt) {
-        loading = false;
+        phase = new Phase.Joining(phase.unlogged());
         if (skippedCorrupt) {
             keeper.distrustKept();
         }
@@ -520,7 +477,7 @@ final class Participant implements SnapshotLoader.Host {
     /** An instance that cannot serve reports no leader, which health checks and clients understand. */
     private void publishStatus() {
         ConsensusStatus before = status;
-        long leader = serving && trouble() == null ? fold.leader : 0;
+        long leader = isServing() && trouble() == null ? fold.leader : 0;
         boolean changed = leader != before.leaderId() || fold.term != before.term();
         if (changed || fold.index != before.lastIndex()) {
             status = new ConsensusStatus(self, leader, fold.term, fold.index, fold.index, fold.index);
@@ -545,10 +502,9 @@ final class Participant implements SnapshotLoader.Host {
                             "it keeps failing to save a snapshot or to truncate the log: " + ofChores.getMessage())
                     .withRemedy(ofChores.remedy()));
         }
-        if (loss != null && now - lossNanos < LOSS_REPORT_NANOS) {
-            found.add(loss);
-        }
-        if (isJoined() && replica.revision() > fold.revisionAt(server.clockMicros() + CLOCK_TOLERANCE_MICROS)) {
+        losses.addProblem(found, now);
+        if (isJoined()
+                && replica.revision() > fold.revisionAt(attachment.server.clockMicros() + CLOCK_TOLERANCE_MICROS)) {
             found.add(
                     ProblemCode.DATABASE_CLOCK.of(
                             "the revision is ahead of the database's clock, so a restore or a lossy failover may repeat revisions"));

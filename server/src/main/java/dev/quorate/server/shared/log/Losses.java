@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.shared.log;
+
+import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Counts and reports the occasions on which the database has lost rows that this instance had applied. */
+final class Losses {
+    private static final long REPORT_NANOS = TimeUnit.MINUTES.toNanos(15);
+
+    private @Nullable Problem last;
+    private long lastNanos;
+    private long count;
+
+    void witnessed(String cause, long now) {
+        last = ProblemCode.DATABASE_LOSS.of(cause);
+        lastNanos = now;
+        count++;
+    }
+
+    long count() {
+        return count;
+    }
+
+    void addProblem(List<Problem> found, long now) {
+        if (last != null && now - lastNanos < REPORT_NANOS) {
+            found.add(last);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.shared.log;
+
+import dev.quorate.raft.spi.SharedLogException;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * The identities to which an instance never returns. Only a later hello shows that a server was replaced, because a
+ * mere answer of another server may come from a deposed primary.
+ */
+final class ReplacedServers {
+    private static final int COUNT_MAX = 256;
+
+    private final Set<String> replaced = new LinkedHashSet<>();
+    private String confirming = ""; // the last server that has confirmed an append
+
+    void confirmedBy(String identity) {
+        if (!confirming.equals(identity)) {
+            add(confirming);
+            confirming = identity;
+        }
+    }
+
+    /** @param logged the identities that the log has had, the current one last */
+    void requireCurrent(String identity, Deque<String> logged) {
+        logged.stream().filter(one -> !one.equals(logged.getLast())).forEach(this::add);
+        if (replaced.contains(identity)) {
+            throw new SharedLogException(
+                    SharedLogException.Kind.UNUSABLE,
+                    "a database server has answered that another one had replaced, so two servers may act as the primary",
+                    "let the URL lead only to the current primary. If the former one is meant to be the primary again, restart it");
+        }
+    }
+
+    private void add(String identity) {
+        if (replaced.add(identity) && replaced.size() > COUNT_MAX) {
+            replaced.remove(replaced.iterator().next());
+        }
+    }
+}
