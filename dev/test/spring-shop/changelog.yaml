@@ -6,3 +6,8 @@ databaseChangeLog:
       changes:
         - sqlFile: {path: dev/quorate/log/postgres/schema.sql, splitStatements: false}
         - sql: {sql: "GRANT USAGE ON SCHEMA quorate TO app; GRANT SELECT, INSERT, DELETE ON ALL TABLES IN SCHEMA quorate TO app"}
+  - changeSet:
+      id: quorate-format-2
+      author: shop
+      changes:
+        - sqlFile: {path: dev/quorate/log/postgres/upgrade-2.sql, splitStatements: false}

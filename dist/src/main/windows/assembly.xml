@@ -12,6 +12,7 @@
     <file><source>src/main/packages/COPYRIGHTS.txt</source><outputDirectory>licenses</outputDirectory></file>
     <file><source>../addons/shaded/src/main/resources/META-INF/netty-NOTICE</source><outputDirectory>licenses</outputDirectory></file>
     <file><source>../log-postgres/src/main/resources/dev/quorate/log/postgres/schema.sql</source><outputDirectory>sql</outputDirectory><destName>postgresql.sql</destName></file>
+    <file><source>../log-postgres/src/main/resources/dev/quorate/log/postgres/upgrade-2.sql</source><outputDirectory>sql</outputDirectory><destName>postgresql-upgrade-2.sql</destName></file>
   </files>
   <fileSets>
     <fileSet><directory>${project.build.directory}/windows</directory><outputDirectory>.</outputDirectory></fileSet>

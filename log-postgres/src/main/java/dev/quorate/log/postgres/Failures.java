@@ -16,7 +16,6 @@ import org.postgresql.util.ServerErrorMessage;
 
 /** Gives a failure its kind and remedy, and removes passwords from its message. */
 final class Failures {
-    static final String SCRIPT = "dev/quorate/log/postgres/schema.sql";
     static final String RESTORE =
             "if a restore is running, wait for its end. Otherwise keep running instances up, save their data with \"quoratectl snapshot save\", and restore the whole schema from a backup. For a new store, choose an unused schema";
     static final String STANDBY =
@@ -26,6 +25,9 @@ final class Failures {
     static final String PROMOTE =
             "only standbys answer: start the primary, or let the URL reach it. If it is lost, make sure that it stays down, and promote a standby";
     static final String SUPPORTED = "use PostgreSQL 14 or later";
+
+    private static final String UPGRADE =
+            "let the schema's owner run sql/postgresql-upgrade-2.sql from Quorate's package, or dev/quorate/log/postgres/upgrade-2.sql from the jar quorate-log-postgres, with the schema's present name in each \"quorate\"";
 
     /** The pattern matches the start of "SQLSTATE message". PgBouncer has the state 08P01 for all its errors. */
     private record Rule(String pattern, Kind kind, String remedy) {}
@@ -52,11 +54,13 @@ final class Failures {
             new Rule("22023|42704|08P01 unsupported startup", Kind.REJECTED, "correct the parameters of the URL"),
             new Rule("25006", Kind.REJECTED, PRIMARY),
             new Rule(
+                    "QS007|42501 .*row-level security",
+                    Kind.REJECTED,
+                    "let the tables' owner run ALTER TABLE ... DISABLE ROW LEVEL SECURITY, or give the role a policy that permits all rows"),
+            new Rule(
                     "42501",
                     Kind.REJECTED,
-                    "grant the role CONNECT and CREATE on the database. Or let an administrator run sql/postgresql.sql from Quorate's package, or "
-                            + SCRIPT
-                            + " from the jar quorate-log-postgres, and grant USAGE on the schema, SELECT, INSERT and DELETE on its tables, and EXECUTE on its routines"),
+                    "grant the role CONNECT and CREATE on the database. Or let an administrator run sql/postgresql.sql and then sql/postgresql-upgrade-2.sql from Quorate's package, or dev/quorate/log/postgres/schema.sql and then upgrade-2.sql from the jar quorate-log-postgres, and grant USAGE on the schema, SELECT, INSERT and DELETE on its tables, and EXECUTE on its routines"),
             new Rule("QS001|3F000|42P01|42P10|42703|42883", Kind.UNUSABLE, RESTORE),
             new Rule(
                     "QS002",
@@ -67,8 +71,14 @@ final class Failures {
                     "QS004",
                     Kind.UNUSABLE,
                     "stop that server, and let the URL lead to the current primary; start no instance until then. If you have restored it on purpose, save the later writes with \"quoratectl snapshot save\" from each instance, keep the highest revision, and restart all instances"),
+            new Rule(
+                    "QS005",
+                    Kind.UNUSABLE,
+                    "give the schema its former name again. Or, unless release 0.0.8 has to use this store, "
+                            + UPGRADE),
+            new Rule("QS006", Kind.UNUSABLE, UPGRADE),
             new Rule("QW001", Kind.UNAVAILABLE, STANDBY),
-            new Rule("QW002|40", Kind.UNAVAILABLE, "a retry is enough, which an instance makes by itself"),
+            new Rule("QW00[23]|40", Kind.UNAVAILABLE, "a retry is enough, which an instance makes by itself"),
             new Rule("55P03", Kind.UNAVAILABLE, "end the transaction that holds the lock"),
             new Rule(
                     "53300",

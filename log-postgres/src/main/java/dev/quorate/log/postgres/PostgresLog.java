@@ -2,6 +2,7 @@
 package dev.quorate.log.postgres;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.log.postgres.Tables.Layout;
 import dev.quorate.raft.spi.SharedLog;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -15,14 +16,16 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Each call is one statement, which runs a routine of {@code schema.sql}. */
+/** Each call is one statement, which runs a routine of {@code schema.sql} or {@code upgrade-2.sql}. */
 final class PostgresLog implements SharedLog {
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
             1, body -> Lane.thread("timer", body), new ThreadPoolExecutor.DiscardPolicy());
     private final int client = new SecureRandom().nextInt();
     private final Schema schema;
+    private final Tables tables;
     private final Primaries primaries;
     private final boolean notifies;
     private final int timeoutMillis;
@@ -33,11 +36,16 @@ final class PostgresLog implements SharedLog {
     private volatile long storeId;
     private volatile @Nullable Hints hints;
 
+    private interface Call<T> {
+        T run(Session session, Layout assumed) throws SQLException;
+    }
+
     PostgresLog(Connector connector, Schema schema, boolean notifies, int timeoutMillis) {
         this.schema = schema;
         this.notifies = notifies;
         this.timeoutMillis = timeoutMillis;
-        primaries = new Primaries(connector, schema);
+        tables = new Tables(schema);
+        primaries = new Primaries(connector, schema, tables);
         appends = new Lane("append", primaries, timeoutMillis);
         reads = new Lane("read", primaries, timeoutMillis);
         chores = new Lane("chores", primaries, timeoutMillis);
@@ -50,8 +58,22 @@ final class PostgresLog implements SharedLog {
         return List.of(appends, reads, chores, listener);
     }
 
-    private <T> CompletableFuture<T> call(Lane lane, String sql, Session.Reader<T> reader, Object... arguments) {
-        return submit(lane, session -> session.query(schema.qualify(sql), reader, arguments));
+    /** Runs a statement whose first argument is the store's ID, which is negated for format 2. */
+    private <T> T query(Session session, Layout layout, String sql, Session.Reader<T> reader, Object... further)
+            throws SQLException {
+        Object[] arguments = new Object[further.length + 1];
+        arguments[0] = layout.stamps() ? -storeId : storeId;
+        System.arraycopy(further, 0, arguments, 1, further.length);
+        return session.query(schema.qualify(sql), reader, arguments);
+    }
+
+    private <T> CompletableFuture<T> call(Lane lane, Predicate<T> conclusive, Call<T> call) {
+        return submit(lane, session -> tables.call(session, conclusive, layout -> call.run(session, layout)));
+    }
+
+    /** The result true means that the statement has stored something, so it is not retried. */
+    private <T> CompletableFuture<T> chore(String sql, Session.Reader<T> reader, Object... further) {
+        return call(chores, Boolean.TRUE::equals, (session, layout) -> query(session, layout, sql, reader, further));
     }
 
     private <T> CompletableFuture<T> submit(Lane lane, Lane.Work<T> work) {
@@ -76,7 +98,12 @@ final class PostgresLog implements SharedLog {
 
     @Override
     public CompletableFuture<Long> open() {
-        return submit(chores, schema::open).thenApply(id -> {
+        String sql = schema.qualify("SELECT id FROM " + Tables.STATE);
+        Lane.Work<Long> opening = session -> {
+            schema.prepare(session);
+            return tables.call(session, id -> false, layout -> session.query(sql, row -> row.getLong(1)));
+        };
+        return submit(chores, opening).thenApply(id -> {
             storeId = id;
             hints = notifies ? new Hints(id, chores, listener, timer, timeoutMillis / 2) : null;
             return id;
@@ -85,44 +112,51 @@ final class PostgresLog implements SharedLog {
 
     @Override
     public CompletableFuture<Tail> read(Position known) {
-        return call(
-                reads,
-                "SELECT * FROM \"quorate\".read_v1(?, ?, ?)",
-                result -> tail(result, page(result), 0),
-                storeId,
-                known.row(),
-                known.link());
+        String sql = "SELECT *, " + Tables.FILES + " FROM \"quorate\".read_v1(?, ?, ?)";
+        return call(reads, tail -> true, (session, layout) -> {
+            Session.Reader<Tail> reader = result -> {
+                layout.confirm(result);
+                return tail(result, layout, page(result), 0);
+            };
+            return query(session, layout, sql, reader, known.row(), known.link());
+        });
     }
 
     @Override
     public CompletableFuture<Tail> append(String identity, Position known, Bytes data, boolean announce) {
-        Session.Reader<Tail> reader = result -> {
-            rejectWarnings(result);
-            List<Row> rows = page(result);
-            byte[] link = result.getBytes("own_link");
-            if (link == null) {
-                return tail(result, rows, 0);
-            }
-            long own = result.getLong("head");
-            if (own == known.row() + rows.size() + 1) {
-                rows.add(new Row(new Position(own, Bytes.wrap(link)), data));
-            }
+        String sql = "CALL \"quorate\".append_v1(?, ?, ?, ?, ?, ?)";
+        // An append that misses the last rows violates the primary key, so a success is conclusive.
+        return call(appends, tail -> tail.appended() != 0, (session, layout) -> {
+            Object[] all = {known.row(), known.link(), (layout.stamps() ? "stamped " : "") + identity, client, data};
+            Tail tail = query(session, layout, sql, result -> appended(result, layout, known, data), all);
             Hints active = hints;
-            if (announce && active != null) {
-                active.announce(own, data.length());
+            if (announce && active != null && tail.appended() != 0) {
+                active.announce(tail.appended(), data.length());
             }
-            return tail(result, rows, own);
-        };
-        return call(
-                appends,
-                "CALL \"quorate\".append_v1(?, ?, ?, ?, ?, ?)",
-                reader,
-                storeId,
-                known.row(),
-                known.link(),
-                identity,
-                client,
-                data);
+            return tail;
+        });
+    }
+
+    private static Tail appended(ResultSet result, Layout layout, Position known, Bytes data) throws SQLException {
+        rejectWarnings(result);
+        List<Row> rows = page(result);
+        byte[] link = result.getBytes("own_link");
+        if (link == null) {
+            return tail(result, layout, rows, 0);
+        }
+        long own = result.getLong("head");
+        if (own == known.row() + rows.size() + 1) {
+            Bytes stored = layout.stamps() ? stamped(data, result.getLong("clock")) : data;
+            rows.add(new Row(new Position(own, Bytes.wrap(link)), stored));
+        }
+        return tail(result, layout, rows, own);
+    }
+
+    private static Bytes stamped(Bytes data, long stamp) {
+        return Bytes.wrap(ByteBuffer.allocate(data.length() + Long.BYTES)
+                .put(data.sharedArray(), data.sharedOffset(), data.length())
+                .putLong(stamp)
+                .array());
     }
 
     /**
@@ -136,13 +170,13 @@ final class PostgresLog implements SharedLog {
         }
     }
 
-    private static Server server(ResultSet result) throws SQLException {
-        return new Server(result.getString("identity"), result.getLong("clock"), 1);
+    private static Server server(ResultSet result, Layout layout) throws SQLException {
+        return new Server(result.getString("identity"), result.getLong("clock"), layout.format());
     }
 
-    private static Tail tail(ResultSet result, List<Row> rows, long appended) throws SQLException {
-        return new Tail(
-                server(result), Match.valueOf(result.getString("match")), result.getLong("head"), rows, appended);
+    private static Tail tail(ResultSet result, Layout layout, List<Row> rows, long appended) throws SQLException {
+        Match match = Match.valueOf(result.getString("match"));
+        return new Tail(server(result, layout), match, result.getLong("head"), rows, appended);
     }
 
     private static List<Row> page(ResultSet result) throws SQLException {
@@ -171,11 +205,15 @@ final class PostgresLog implements SharedLog {
 
     @Override
     public CompletableFuture<Catalog> catalog() {
-        return call(chores, "SELECT * FROM \"quorate\".catalog_v1(?)", PostgresLog::readCatalog, storeId);
+        String sql = "SELECT * FROM \"quorate\".catalog_v1(?)";
+        return call(
+                chores,
+                catalog -> false,
+                (session, layout) -> query(session, layout, sql, result -> readCatalog(result, layout)));
     }
 
-    private static Catalog readCatalog(ResultSet result) throws SQLException {
-        Server server = server(result);
+    private static Catalog readCatalog(ResultSet result, Layout layout) throws SQLException {
+        Server server = server(result, layout);
         boolean origin = result.getBoolean("origin");
         List<StoredSnapshot> snapshots = new ArrayList<>();
         for (boolean more = result.getBytes("link") != null; more; more = result.next()) {
@@ -189,20 +227,20 @@ final class PostgresLog implements SharedLog {
     @Override
     public CompletableFuture<?> putPart(String identity, long snapshotId, int number, Bytes data) {
         String sql = "CALL \"quorate\".put_part_v1(?, ?, ?, ?, ?)";
-        return call(chores, sql, result -> true, storeId, identity, snapshotId, number, data);
+        return chore(sql, result -> true, identity, snapshotId, number, data);
     }
 
     @Override
     public CompletableFuture<Bytes> part(long snapshotId, int number) {
         String sql = "SELECT \"quorate\".part_v1(?, ?, ?)";
-        return call(chores, sql, result -> Bytes.wrap(result.getBytes(1)), storeId, snapshotId, number);
+        return chore(sql, result -> Bytes.wrap(result.getBytes(1)), snapshotId, number);
     }
 
     @Override
     public CompletableFuture<Boolean> publish(String identity, StoredSnapshot snapshot) {
         Position at = snapshot.position();
-        Object[] all = {storeId, identity, at.row(), at.link(), snapshot.id(), snapshot.parts(), snapshot.manifest()};
-        return call(chores, "CALL \"quorate\".publish_v1(?, ?, ?, ?, ?, ?, ?)", result -> result.getBoolean(1), all);
+        Object[] all = {identity, at.row(), at.link(), snapshot.id(), snapshot.parts(), snapshot.manifest()};
+        return chore("CALL \"quorate\".publish_v1(?, ?, ?, ?, ?, ?, ?)", result -> result.getBoolean(1), all);
     }
 
     @Override
@@ -211,10 +249,8 @@ final class PostgresLog implements SharedLog {
             rejectWarnings(result);
             return result.getBoolean(1);
         };
-        Object[] all = {
-            storeId, identity, snapshot.position().link(), snapshot.id(), snapshot.parts(), snapshot.manifest()
-        };
-        return call(chores, "CALL \"quorate\".restore_v1(?, ?, ?, ?, ?, ?)", reader, all);
+        Object[] all = {identity, snapshot.position().link(), snapshot.id(), snapshot.parts(), snapshot.manifest()};
+        return chore("CALL \"quorate\".restore_v1(?, ?, ?, ?, ?, ?)", reader, all);
     }
 
     @Override
@@ -224,13 +260,13 @@ final class PostgresLog implements SharedLog {
                         FROM unnest(ARRAY['store', 'log', 'durable', 'snapshot', 'part']) name),
                   current_setting('fsync')::boolean, current_setting('synchronous_standby_names') <> ''
                 FROM "quorate".state_v1(?)""";
-        return call(chores, sql, row -> new Condition(row.getLong(1), row.getBoolean(2), row.getBoolean(3)), storeId);
+        return chore(sql, row -> new Condition(row.getLong(1), row.getBoolean(2), row.getBoolean(3)));
     }
 
     @Override
     public CompletableFuture<Pruned> prune(String identity, long keptRow) {
         String sql = "CALL \"quorate\".prune_v1(?, ?, ?)";
-        return call(chores, sql, result -> Pruned.valueOf(result.getString(1)), storeId, identity, keptRow);
+        return chore(sql, result -> Pruned.valueOf(result.getString(1)), identity, keptRow);
     }
 
     @Override

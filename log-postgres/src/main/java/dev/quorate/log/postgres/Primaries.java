@@ -16,20 +16,22 @@ final class Primaries implements Connector {
     /** The timeline in the control file changes only with a checkpoint, minutes after a promotion. */
     private static final String TIMELINE = """
             SELECT identity, system_identifier, left(pg_walfile_name(pg_current_wal_lsn()), 8)
-            FROM "quorate".state_v1(0), pg_control_system()""";
+            FROM pg_control_system(),\s""" + Tables.STATE;
 
     /** Both numbers are 0 if the server does not tell them. */
     private record Timeline(String identity, long system, long number) {}
 
     private final List<Connector> rotations;
     private final Schema schema;
+    private final Tables tables;
     private final AtomicInteger turn = new AtomicInteger();
     private final Map<Long, Long> floors = new ConcurrentHashMap<>(); // the least timeline, by system identifier
     private volatile Timeline last = new Timeline("", 0, 0);
 
-    Primaries(Connector connector, Schema schema) {
+    Primaries(Connector connector, Schema schema, Tables tables) {
         rotations = connector.rotations();
         this.schema = schema;
+        this.tables = tables;
     }
 
     @Override
@@ -48,7 +50,7 @@ final class Primaries implements Connector {
         if (!timeline.identity.equals(identity)) {
             timeline = ask(session, identity);
             if (!timeline.identity.equals(identity)) {
-                throw new SQLException("two database servers have answered on one connection", "QW002");
+                throw new SQLException("the database was replaced, restored or upgraded during a call", "QW002");
             }
             last = timeline;
         }
@@ -64,10 +66,10 @@ final class Primaries implements Connector {
     }
 
     private Timeline ask(Session session, String identity) throws SQLException {
+        Session.Reader<Timeline> reader =
+                row -> new Timeline(row.getString(1), row.getLong(2), Long.parseLong(row.getString(3), 16));
         try {
-            return session.query(
-                    schema.qualify(TIMELINE),
-                    row -> new Timeline(row.getString(1), row.getLong(2), Long.parseLong(row.getString(3), 16)));
+            return tables.call(session, timeline -> true, layout -> session.query(schema.qualify(TIMELINE), reader));
         } catch (SQLException e) {
             if (String.valueOf(e.getSQLState()).matches("42501|42883|0A000|55000|XX000")) { // denied or unsupported
                 return new Timeline(identity, 0, 0);

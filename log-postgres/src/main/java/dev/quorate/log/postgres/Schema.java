@@ -11,6 +11,7 @@ import java.util.Objects;
 
 /** The schema of one store. In all SQL, {@code "quorate"} stands for its name. */
 final class Schema {
+    private static final int NEW_FORMAT = 1;
     private static final int TABLES = 5;
 
     /** Reads only the catalog, which needs no privilege. */
@@ -39,19 +40,26 @@ final class Schema {
         return sql.replace("\"quorate\"", quoted);
     }
 
-    static String script() {
-        try (InputStream in = Objects.requireNonNull(Schema.class.getResourceAsStream("schema.sql"), Failures.SCRIPT)) {
+    static String script(String name) {
+        try (InputStream in = Objects.requireNonNull(Schema.class.getResourceAsStream(name), name)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Creates the store if no part of it exists, and returns its ID. */
-    long open(Session session) throws SQLException {
+    /** Returns one statement that creates a store. It upgrades no store that another transaction has created. */
+    private static String creation() {
+        return "DO $new$ BEGIN\n" + script("schema.sql")
+                + "IF (SELECT xmin FROM \"quorate\".store) = pg_current_xact_id()::xid THEN\n"
+                + script("upgrade-2.sql") + "END IF; END $new$";
+    }
+
+    /** Checks the server and the privileges, and creates the store if no part of it exists. */
+    void prepare(Session session) throws SQLException {
         if (!exists(session)) {
             try {
-                session.execute(qualify(script()));
+                session.execute(qualify(NEW_FORMAT == 1 ? script("schema.sql") : creation()));
             } catch (SQLException e) {
                 // Above READ COMMITTED, the script does not see a store that was created while it waited for its lock.
                 if (!String.valueOf(e.getSQLState()).matches("42P0[67]|23505") || !exists(session)) {
@@ -64,7 +72,6 @@ final class Schema {
         if (!waiting.isEmpty()) {
             throw new SQLException("commits wait for a synchronous standby: " + waiting, "QW001");
         }
-        return session.query(qualify("SELECT id FROM \"quorate\".state_v1(0)"), row -> row.getLong(1));
     }
 
     private boolean exists(Session session) throws SQLException {

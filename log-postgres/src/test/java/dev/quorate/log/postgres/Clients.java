@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 /** The clients of one test. */
 final class Clients implements AutoCloseable {
     static final Bytes DATA = Bytes.utf8("data");
-    static final Position FIRST = Position.ORIGIN.next(DATA);
+
+    /** With a number appended, returns whether so many backends of this database wait for a lock. */
+    static final String WAITERS = "SELECT (SELECT count(*) FROM pg_locks JOIN pg_stat_activity USING (pid)"
+            + " WHERE NOT granted AND datname = current_database()) = ";
 
     private final List<SharedLog> all = new ArrayList<>();
 
@@ -39,6 +42,10 @@ final class Clients implements AutoCloseable {
 
     static String identity(SharedLog log) {
         return await(log.catalog()).server().identity();
+    }
+
+    static Position first(SharedLog log) {
+        return await(log.read(Position.ORIGIN)).rows().get(0).position();
     }
 
     static long head(SharedLog log) {

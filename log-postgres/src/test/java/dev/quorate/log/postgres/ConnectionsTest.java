@@ -2,7 +2,6 @@
 package dev.quorate.log.postgres;
 
 import static dev.quorate.log.postgres.Clients.DATA;
-import static dev.quorate.log.postgres.Clients.FIRST;
 import static dev.quorate.log.postgres.Clients.append;
 import static dev.quorate.log.postgres.Clients.head;
 import static dev.quorate.log.postgres.Clients.identity;
@@ -13,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.log.postgres.TestPostgres.Database;
 import dev.quorate.raft.spi.SharedLog;
+import dev.quorate.raft.spi.SharedLog.Position;
 import dev.quorate.raft.spi.SharedLog.StoredSnapshot;
 import dev.quorate.raft.spi.SharedLog.Tail;
 import dev.quorate.raft.spi.SharedLogException.Kind;
@@ -168,12 +168,12 @@ class ConnectionsTest {
                     clients.open(PostgresDatabase.of(database.at(proxy.port()).url())
                             .withNotifications(false)
                             .connect());
-            await(append(frozen));
+            Position first = await(append(frozen)).rows().get(0).position();
             proxy.freezeNext();
-            CompletableFuture<Tail> appending = frozen.append(identity, FIRST, DATA, false);
+            CompletableFuture<Tail> appending = frozen.append(identity, first, DATA, false);
             database.await("SELECT max(n) = 2 FROM quorate.log");
             proxy.freezeNext();
-            CompletableFuture<Boolean> publishing = frozen.publish(identity, new StoredSnapshot(1, FIRST, 0, DATA));
+            CompletableFuture<Boolean> publishing = frozen.publish(identity, new StoredSnapshot(1, first, 0, DATA));
             database.await("SELECT count(*) = 1 FROM quorate.snapshot");
             assertThat(await(append(other)).rows()).hasSize(3);
             frozen.close();
@@ -203,7 +203,7 @@ class ConnectionsTest {
                     PostgresDatabase.of(database.at(proxy.port()).url()).connect(2000));
             assertThat(head(log)).isZero();
             proxy.freezeNext();
-            failure(Kind.UNAVAILABLE, log.read(FIRST));
+            failure(Kind.UNAVAILABLE, log.read(Position.ORIGIN));
             proxy.freezeNext();
             assertThat(failure(Kind.UNAVAILABLE, log.putPart(identity, 1, 0, Bytes.wrap(new byte[32 << 20]))))
                     .contains("has not answered");

@@ -2,8 +2,8 @@
 package dev.quorate.log.postgres;
 
 import static dev.quorate.log.postgres.Clients.DATA;
-import static dev.quorate.log.postgres.Clients.FIRST;
 import static dev.quorate.log.postgres.Clients.append;
+import static dev.quorate.log.postgres.Clients.first;
 import static dev.quorate.log.postgres.Clients.head;
 import static dev.quorate.log.postgres.Clients.identity;
 import static dev.quorate.raft.spi.contract.SharedLogContract.assertAllCallsFail;
@@ -11,12 +11,15 @@ import static dev.quorate.raft.spi.contract.SharedLogContract.await;
 import static dev.quorate.raft.spi.contract.SharedLogContract.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.log.postgres.TestPostgres.Database;
 import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLog.Match;
+import dev.quorate.raft.spi.SharedLog.Position;
 import dev.quorate.raft.spi.SharedLog.Pruned;
 import dev.quorate.raft.spi.SharedLog.Tail;
 import dev.quorate.raft.spi.SharedLogException.Kind;
+import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -68,9 +71,9 @@ class FailoverTest {
         SharedLog log = clients.open(database);
         String before = await(append(log)).server().identity();
         server.crash();
-        failure(Kind.UNAVAILABLE, log.read(FIRST));
+        failure(Kind.UNAVAILABLE, log.read(Position.ORIGIN));
         server.start();
-        Tail tail = await(log.read(FIRST));
+        Tail tail = await(log.read(Position.ORIGIN));
         assertThat(tail.head()).isEqualTo(1);
         assertThat(tail.server().identity()).isNotEqualTo(before);
     }
@@ -82,7 +85,9 @@ class FailoverTest {
         CompletableFuture<Tail> waiting = append(log);
         database.await("SELECT count(*) = 1" + WAITING);
         assertThat(head(log)).isZero();
-        assertThat(await(log.read(FIRST)).match()).isEqualTo(Match.PRESENT);
+        String link = database.sql("SELECT encode(link, 'hex') FROM quorate.log WHERE n = 1");
+        Position inserted = new Position(1, Bytes.wrap(HexFormat.of().parseHex(link)));
+        assertThat(await(log.read(inserted)).match()).isEqualTo(Match.PRESENT);
         database.sql("SELECT pg_cancel_backend(pid)" + WAITING);
         assertThat(failure(Kind.UNAVAILABLE, waiting)).contains("canceling wait for synchronous replication");
     }
@@ -133,14 +138,14 @@ class FailoverTest {
             await(append(later));
             server.start();
             later.reconnect();
-            assertThat(failure(Kind.UNUSABLE, later.read(FIRST)))
+            assertThat(failure(Kind.UNUSABLE, later.read(Position.ORIGIN)))
                     .contains("timeline 1", "timeline 2", "restored it on purpose");
             assertThat(identity(later)).isEqualTo(promoted);
 
             standby.stop();
             later.reconnect();
             failure(Kind.UNUSABLE, later.catalog());
-            failure(Kind.UNUSABLE, later.append(promoted, FIRST, DATA, false));
+            failure(Kind.UNUSABLE, later.append(promoted, Position.ORIGIN, DATA, false));
         }
     }
 
@@ -182,10 +187,10 @@ class FailoverTest {
 
             standby.promote();
             releaseWaitingCommits();
-            await(append(clients.open(database)));
+            Position lost = await(append(clients.open(database))).rows().get(1).position();
             assertThat(identity(log)).isNotEqualTo(before);
-            assertThat(await(log.read(FIRST)).match()).isEqualTo(Match.PRESENT);
-            assertThat(await(log.read(FIRST.next(DATA))).match()).isEqualTo(Match.LOST);
+            assertThat(await(log.read(first(clients.open(database)))).match()).isEqualTo(Match.PRESENT);
+            assertThat(await(log.read(lost)).match()).isEqualTo(Match.LOST);
         }
     }
 }

@@ -72,9 +72,9 @@ class SchemaTest {
     void runsOnTheShippedScriptWithTheNamedPrivileges() {
         String role = server.createRole();
         SharedLog log = clients.of(database.as(role).url());
-        assertThat(failure(Kind.REJECTED, log.open())).contains("permission denied", "schema.sql");
+        assertThat(failure(Kind.REJECTED, log.open())).contains("permission denied", "schema.sql", "upgrade-2.sql");
         assertThat(database.sql("SELECT to_regnamespace('quorate')")).isEqualTo("null");
-        server.psql(database, Schema.script() + Schema.script());
+        server.psql(database, (Schema.script("schema.sql") + Schema.script("upgrade-2.sql")).repeat(2));
         for (String grant : List.of("USAGE ON", "SELECT, INSERT ON ALL TABLES IN", "DELETE ON ALL TABLES IN")) {
             assertThat(failure(Kind.REJECTED, log.open())).contains("grant USAGE");
             database.sql("GRANT " + grant + " SCHEMA quorate TO " + role);
@@ -108,7 +108,7 @@ class SchemaTest {
             DELETE FROM quorate.log WHERE n = 1                | last rows
             DELETE FROM quorate.log WHERE n = 0                | no snapshot
             ALTER TABLE quorate.part DROP CONSTRAINT part_pkey | primary key
-            UPDATE quorate.store SET format = 2                | upgrade Quorate
+            UPDATE quorate.store SET format = 3                | upgrade Quorate
             """)
     void neitherWritesNorInitializesDamagedTables(String damage, String cause) {
         SharedLog log = clients.open(database);

@@ -88,6 +88,18 @@ public final class TestPostgres implements AutoCloseable {
             }
         }
 
+        /** Creates an empty store from the shipped files. */
+        public void createStore(int format) {
+            sql(Schema.script("schema.sql"));
+            if (format == 2) {
+                upgradeStore();
+            }
+        }
+
+        public void upgradeStore() {
+            sql(Schema.script("upgrade-2.sql"));
+        }
+
         /** Waits until a query returns true, also through failures. */
         public void await(String query) {
             String last = "";

@@ -3,9 +3,11 @@ package dev.quorate.raft.spi;
 
 import dev.quorate.raft.spi.contract.SharedLogContract;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 
 class FakeDatabaseTest extends SharedLogContract {
-    private final FakeDatabase database = new FakeDatabase();
+    private final AtomicLong clock = new AtomicLong(1_700_000_000_000_000L);
+    private final FakeDatabase database = new FakeDatabase(7, clock::incrementAndGet, format());
 
     @Override
     protected SharedLog connect() {
@@ -26,6 +28,11 @@ class FakeDatabaseTest extends SharedLogContract {
     @Override
     protected void deletePart(long snapshotId, int number) {
         Objects.requireNonNull(database.tables().parts.get(snapshotId)).remove(number);
+    }
+
+    @Override
+    protected void upgrade() {
+        database.upgrade();
     }
 
     @Override

@@ -46,7 +46,7 @@ class PostgresStartupIT {
                 database.as(TestPostgres.shared().createRole()).jdbcUrl(),
                 "",
                 "permission denied",
-                "sql/postgresql.sql from Quorate's package, or dev/quorate/log/postgres/schema.sql");
+                "sql/postgresql.sql and then sql/postgresql-upgrade-2.sql from Quorate's package");
     }
 
     @Test

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.log.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+
+/** Flyway and Liquibase stop an application if a file that they have run changes. A correction needs a new file. */
+class ReleasedScriptsTest {
+    @Test
+    void keepsTheBytesOfTheFirstSchema() throws NoSuchAlgorithmException {
+        byte[] script = Schema.script("schema.sql").getBytes(StandardCharsets.UTF_8);
+        byte[] digest = MessageDigest.getInstance("SHA-256").digest(script);
+
+        assertThat(HexFormat.of().formatHex(digest))
+                .isEqualTo("1f7cf8971ce38b68631e9a80d88ee69dad5606642fe4f24ca2a73b2d5410221f");
+    }
+}
