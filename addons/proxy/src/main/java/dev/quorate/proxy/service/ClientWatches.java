@@ -48,6 +48,14 @@ final class ClientWatches implements WatchStream {
     /** Estimated size of a response without its events. */
     private static final int RESPONSE_BYTES = 128;
 
+    /** Elections never reach this term. A store that skips revisions has passed it, and raises it with each jump. */
+    private static final long JUMPED_TERM_MIN = 1L << 32;
+
+    /**
+     * The store's header at the creation of a watcher, and whether the store may lack the revision before its start.
+     */
+    private record Start(ResponseHeader header, boolean doubtful) {}
+
     private record Queued(WatchResponse response, @Nullable WatchBatch batch) {}
 
     private final SharedWatches shared;
@@ -105,7 +113,8 @@ final class ClientWatches implements WatchStream {
                     creations++;
                     lastCreation = lastCreation
                             .thenCompose(before -> checkPermission(request.range()))
-                            .handle((header, failure) -> created(request, bytes, header, failure));
+                            .thenCompose(header -> checkStart(request, header))
+                            .handle((start, failure) -> created(request, bytes, start, failure));
                     return;
                 }
             }
@@ -153,31 +162,48 @@ final class ClientWatches implements WatchStream {
                 .thenCompose(result -> result);
     }
 
+    private CompletableFuture<Start> checkStart(WatchCreateRequest request, ResponseHeader header) {
+        long seen = request.startRevision() - 1;
+        if (header.raftTerm() < JUMPED_TERM_MIN || seen <= 0 || seen == header.revision()) {
+            return CompletableFuture.completedFuture(new Start(header, false));
+        }
+        return kv.range(countFirstKey(request.range())
+                        .serializable(true)
+                        .revision(seen)
+                        .build())
+                .handle((response, failure) -> new Start(header, failure != null));
+    }
+
+    private static RangeRequest.Builder countFirstKey(KeyRange range) {
+        Bytes key = range.key().isEmpty() ? KeyRange.FROM_KEY : range.key();
+        return RangeRequest.builder(KeyRange.single(key)).countOnly(true);
+    }
+
     private @Nullable Void created(
-            WatchCreateRequest request, long stateBytes, @Nullable ResponseHeader header, @Nullable Throwable failure) {
+            WatchCreateRequest request, long stateBytes, @Nullable Start start, @Nullable Throwable failure) {
         Watcher watcher;
         synchronized (this) {
             creations--;
-            if (closed || header == null) {
+            if (closed || start == null) {
                 watchMemory.removeWatcher(stateBytes);
             }
             if (closed) {
                 return null;
             }
-            if (header == null) {
+            if (start == null) {
                 watcher = null;
             } else {
                 long id = request.watchId() > 0 && !watchers.containsKey(request.watchId())
                         ? request.watchId()
                         : freeId();
-                watcher = new Watcher(id, request, header, stateBytes);
+                watcher = new Watcher(id, request, start, stateBytes);
                 watchers.put(id, watcher);
             }
         }
-        if (watcher == null || header == null) {
+        if (watcher == null || start == null) {
             refuse(failure == null ? "" : FailureText.of(EtcdException.causeOf(failure)));
         } else {
-            offer(new WatchResponse(header, watcher.id, true, false, 0, "", false, Events.EMPTY));
+            offer(new WatchResponse(start.header(), watcher.id, true, false, 0, "", false, Events.EMPTY));
             shared.join(watcher.target, watcher);
         }
         return null;
@@ -360,10 +386,7 @@ final class ClientWatches implements WatchStream {
                 return;
             }
             long next = furthest.nextRevision;
-            Bytes key = furthest.target.range().key();
-            RangeRequest read = RangeRequest.builder(KeyRange.single(key.isEmpty() ? KeyRange.FROM_KEY : key))
-                    .countOnly(true)
-                    .build();
+            RangeRequest read = countFirstKey(furthest.target.range()).build();
             kv.range(read).whenComplete((response, failure) -> {
                 synchronized (ClientWatches.this) {
                     // A stream outlives its token. Without a read, any later revision has to do.
@@ -433,13 +456,16 @@ final class ClientWatches implements WatchStream {
         private final boolean progress;
         private final long stateBytes;
         private final long createdRevision;
+        private final long doubtfulStart; // 0 for none
         private volatile long nextRevision; // changed by one shared watcher at a time
         private volatile ResponseHeader lastHeader;
         private volatile boolean open = true;
         private long refusedBytes; // guarded by the stream
         private volatile long reservedBytes; // changed under the lock of the stream
 
-        Watcher(long id, WatchCreateRequest request, ResponseHeader header, long stateBytes) {
+        Watcher(long id, WatchCreateRequest request, Start start, long stateBytes) {
+            ResponseHeader header = start.header();
+            this.doubtfulStart = start.doubtful() ? request.startRevision() : 0;
             this.id = id;
             this.stateBytes = stateBytes;
             this.createdRevision = header.revision();
@@ -465,6 +491,11 @@ final class ClientWatches implements WatchStream {
         @Override
         public boolean isLive() {
             return nextRevision > createdRevision;
+        }
+
+        @Override
+        public boolean mayBeSkipped(long term) {
+            return nextRevision == doubtfulStart || term > Math.max(JUMPED_TERM_MIN, lastHeader.raftTerm());
         }
 
         @Override

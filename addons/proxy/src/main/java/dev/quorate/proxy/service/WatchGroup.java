@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * events than the feed will report gets a second one, and both are merged once they have reached the same revision. A
  * receiver does not join a feed that reads older history, because it would wait for all of that. Thread-safe.
  *
+ * <p>With the log in a database, members cancel a watcher that continues after a lost revision, but not an earlier one.
+ * So a receiver that may have seen such a revision gets a feed that starts exactly where the receiver does.
+ *
  * <p>Source: etcd v3.7.1, {@code server/proxy/grpcproxy/watch_broadcasts.go}.
  */
 final class WatchGroup {
@@ -37,12 +40,16 @@ final class WatchGroup {
     }
 
     synchronized void join(Receiver receiver) {
+        join(receiver, receiver.mayBeSkipped(0));
+    }
+
+    private void join(Receiver receiver, boolean exactly) {
         if (!receiver.isOpen()) {
             return;
         }
         Feed latest = feeds.stream()
                 .filter(feed -> feed.nextRevision <= receiver.nextRevision())
-                .filter(feed -> feed.live || feed.nextRevision == receiver.nextRevision())
+                .filter(feed -> (feed.live && !exactly) || feed.nextRevision == receiver.nextRevision())
                 .max(Comparator.comparingLong(feed -> feed.nextRevision))
                 .orElse(null);
         if (latest != null) {
@@ -106,6 +113,7 @@ final class WatchGroup {
         public void onResponse(WatchResponse response) {
             synchronized (WatchGroup.this) {
                 failures = 0;
+                separate(response);
                 if (closed || (response.created() && !response.canceled())) {
                     return;
                 }
@@ -121,6 +129,18 @@ final class WatchGroup {
                 merge();
                 closeIfUnused();
             }
+        }
+
+        /** Moves a receiver that starts later to a feed of its own, if the member might answer it differently. */
+        private void separate(WatchResponse response) {
+            List<Receiver> moved = new ArrayList<>();
+            receivers.removeIf(receiver -> receiver.nextRevision() > nextRevision
+                    && (response.compactRevision() > 0
+                            ? receiver.nextRevision() >= response.compactRevision()
+                            : receiver.mayBeSkipped(response.header().raftTerm()))
+                    && moved.add(receiver));
+            moved.forEach(receiver -> join(receiver, true));
+            closeIfUnused();
         }
 
         /** Moves the receivers to another feed that will report the same events from now on. */

@@ -18,6 +18,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class ClientWatchesTest {
+    private static final long TERM_OF_A_JUMP = 220_000_000_000L;
     private static final WatchCreateRequest REQUEST = WatchCreateRequest.of(KeyRange.prefix(Bytes.utf8("a")));
 
     private final FakeUpstream member = new FakeUpstream();
@@ -270,5 +271,72 @@ class ClientWatchesTest {
         assertThat(silent.poll()).isNull();
         WatchResponse progress = next(informed);
         assertThat(progress.header().revision()).isEqualTo(40);
+    }
+
+    private List<Long> startsAtTheMember() {
+        return member.open().stream()
+                .map(watch -> watch.request.startRevision())
+                .toList();
+    }
+
+    @Test
+    void letsTheMemberJudgeAStartAfterASkippedOrFutureRevision() {
+        member.term = TERM_OF_A_JUMP;
+        ClientWatches idle = watching(REQUEST);
+        member.revision = 9000;
+        member.skipped = 13;
+        ClientWatches healthy = watching(REQUEST.from(13));
+        ClientWatches lost = watching(REQUEST.from(14));
+        watching(REQUEST.from(9005));
+        assertThat(startsAtTheMember()).containsExactly(11L, 14L, 9005L);
+
+        member.watches.get(1).compacted(9000);
+        member.watches.get(0).put(9001);
+        assertThat(next(lost).compactRevision()).isEqualTo(9000);
+        assertThat(received(idle)).containsExactly(9001L);
+        assertThat(received(healthy)).containsExactly(9001L);
+    }
+
+    @Test
+    void letsTheMemberJudgeAnOpenWatcherThatIsAheadOfItsFeedAtAJump() {
+        member.term = TERM_OF_A_JUMP;
+        ClientWatches idle = watching(REQUEST);
+        member.revision = 12;
+        ClientWatches healthy = watching(REQUEST);
+        member.revision = 13;
+        ClientWatches lost = watching(REQUEST);
+        assertThat(startsAtTheMember()).containsExactly(11L);
+
+        member.term++;
+        member.watches.get(0).put(9001);
+        assertThat(startsAtTheMember()).containsExactly(11L, 13L, 14L);
+        member.watches.get(1).put(9001);
+        member.watches.get(2).compacted(9000);
+        assertThat(next(lost).compactRevision()).isEqualTo(9000);
+        assertThat(received(idle)).containsExactly(9001L);
+        assertThat(received(healthy)).containsExactly(9001L);
+        assertThat(startsAtTheMember()).containsExactly(11L);
+    }
+
+    @Test
+    void keepsAWatcherThatStartsAfterTheCompactionOfItsFeed() {
+        ClientWatches old = watching(REQUEST);
+        member.revision = 9000;
+        ClientWatches recent = watching(REQUEST);
+        member.watches.get(0).compacted(9000);
+        assertThat(next(old).compactRevision()).isEqualTo(9000);
+        assertThat(startsAtTheMember()).containsExactly(9001L);
+        member.watches.get(1).put(9001);
+        assertThat(received(recent)).containsExactly(9001L);
+    }
+
+    @Test
+    void keepsSharingThroughAnElection() {
+        watching(REQUEST);
+        watching(REQUEST.from(15));
+        member.term++;
+        member.watches.get(0).created(20);
+        assertThat(startsAtTheMember()).containsExactly(11L);
+        assertThat(member.reads).hasSize(2);
     }
 }

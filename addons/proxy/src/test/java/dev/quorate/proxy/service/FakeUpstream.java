@@ -2,6 +2,7 @@
 package dev.quorate.proxy.service;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Kv;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Member whose revision and watch responses the test controls. Serves only reads and watches. */
 final class FakeUpstream implements Upstream {
     /** A watcher at the member. */
-    static final class Watch implements Handle {
+    final class Watch implements Handle {
         final WatchCreateRequest request;
         final Responses responses;
         boolean canceled;
@@ -66,22 +67,31 @@ final class FakeUpstream implements Upstream {
                     ResponseHeader.ofRevision(revision), -1, false, false, 0, "", false, Events.EMPTY));
         }
 
+        void compacted(long first) {
+            responses.onResponse(new WatchResponse(header(0), 0, false, true, first, "", false, Events.EMPTY));
+        }
+
         void created(long revision) {
             respond(revision, true, Events.EMPTY);
         }
 
         private void respond(long revision, boolean created, Events events) {
-            responses.onResponse(
-                    new WatchResponse(ResponseHeader.ofRevision(revision), 0, created, false, 0, "", false, events));
+            responses.onResponse(new WatchResponse(header(revision), 0, created, false, 0, "", false, events));
         }
     }
 
     final List<Watch> watches = new ArrayList<>();
     final List<RangeRequest> reads = new ArrayList<>();
     long revision = 10;
+    long term;
+    long skipped = -1;
 
     @Nullable
     EtcdException readFailure;
+
+    private ResponseHeader header(long at) {
+        return new ResponseHeader(0, 0, at, term);
+    }
 
     List<Watch> open() {
         return watches.stream().filter(watch -> !watch.canceled).toList();
@@ -95,10 +105,15 @@ final class FakeUpstream implements Upstream {
                         throw new UnsupportedOperationException(method.getName());
                     }
                     reads.add((RangeRequest) arguments[0]);
+                    long at = ((RangeRequest) arguments[0]).revision();
+                    if (at == skipped || at > revision) {
+                        return CompletableFuture.failedFuture(
+                                (at == skipped ? EtcdError.COMPACTED : EtcdError.FUTURE_REV).exception());
+                    }
                     return readFailure != null
                             ? CompletableFuture.failedFuture(readFailure)
                             : CompletableFuture.completedFuture(
-                                    new RangeResponse(ResponseHeader.ofRevision(revision), KeyValues.EMPTY, false, 0));
+                                    new RangeResponse(header(revision), KeyValues.EMPTY, false, 0));
                 });
     }
 
