@@ -80,6 +80,8 @@ final class MemberChecks {
         }
         double quota = quota(status, metrics) > 0 ? quota(status, metrics) : Double.NaN;
         double revision = metrics.value("etcd_debugging_mvcc_current_revision");
+        double counted = metrics.value("quorate_history_revisions"); // without skipped revisions
+        double span = revision - Math.max(1, metrics.value("etcd_debugging_mvcc_compact_revision"));
         StoreSpace space = new StoreSpace(
                 (status != null ? (double) status.dbSizeBytes() : metrics.value("etcd_mvcc_db_total_size_in_bytes"))
                         / quota,
@@ -92,7 +94,7 @@ final class MemberChecks {
                 Double.NaN,
                 Double.NaN,
                 (long) revision,
-                (long) (revision - Math.max(1, metrics.value("etcd_debugging_mvcc_compact_revision"))),
+                (long) (Double.isNaN(counted) ? span : counted),
                 (long) metrics.value("etcd_debugging_mvcc_keys_total"));
         space.problems().stream()
                 .filter(one -> found.stream().noneMatch(known -> known.code().equals(one.code())))

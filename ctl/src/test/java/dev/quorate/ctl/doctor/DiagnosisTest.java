@@ -340,7 +340,8 @@ class DiagnosisTest {
                         ? "quorate_autopilot_problem{problem=\"split\",remedy=\"choose\"} 1"
                         : "",
                 "etcd_debugging_mvcc_compact_revision 1000",
-                "etcd_debugging_mvcc_current_revision " + (small ? 9999 : 1200 + history),
+                "etcd_debugging_mvcc_current_revision " + (small || id == 2 ? 9999 : 1200 + history),
+                id == 2 ? "quorate_history_revisions " + (200 + history) : "",
                 "etcd_disk_wal_fsync_duration_seconds_count " + sync[0],
                 "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"0.128\"} " + (sync[0] - sync[1]),
                 "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"0.512\"} " + (sync[0] - sync[2]),

@@ -5,6 +5,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.log.Logs;
+import dev.quorate.mvcc.Gaps;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.RetriedWork;
 import java.util.ArrayDeque;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -36,6 +38,7 @@ final class AutoCompaction {
     final RetriedWork attempts = new RetriedWork(LOG, "compact automatically");
     private final MemberSettings.Retention retention;
     private final LongSupplier revision;
+    private final Supplier<Gaps> gaps;
     private final BooleanSupplier isLeader;
     private final LongFunction<? extends CompletableFuture<?>> compaction;
     private final Clock clock;
@@ -58,11 +61,13 @@ final class AutoCompaction {
     AutoCompaction(
             MemberSettings.Retention retention,
             LongSupplier revision,
+            Supplier<Gaps> gaps,
             BooleanSupplier isLeader,
             LongFunction<? extends CompletableFuture<?>> compaction,
             Clock clock) {
         this.retention = retention;
         this.revision = revision;
+        this.gaps = gaps;
         this.isLeader = isLeader;
         this.compaction = compaction;
         this.clock = clock;
@@ -82,7 +87,10 @@ final class AutoCompaction {
     void tick() {
         long target;
         synchronized (this) {
-            target = retention.byTime() ? recordRevision() : revision.getAsLong() - retention.amount();
+            long current = revision.getAsLong();
+            target = retention.byTime()
+                    ? beforeJumps(recordRevision())
+                    : gaps.get().back(current, retention.amount());
             if (running || target <= 0 || target == compacted || !isLeader.getAsBoolean()) {
                 return;
             }
@@ -104,6 +112,16 @@ final class AutoCompaction {
             recordedRevisions.remove();
         }
         return clock.monotonicNanos() - succeededNanos < minIntervalNanos ? 0 : oldest;
+    }
+
+    /** A compaction at a jump frees no further key, but idle clients could no longer resume their watches. */
+    private long beforeJumps(long recorded) {
+        Gaps known = gaps.get();
+        long target = recorded;
+        while (known.endOf(target - 1) != 0) {
+            target = known.back(target, 1);
+        }
+        return target;
     }
 
     private String mode() {

@@ -147,5 +147,7 @@ final class MemberMetrics {
                 (double) state.store().revision());
         metrics.gauge("etcd_debugging_mvcc_compact_revision", "The revision of the last compaction in store.", () ->
                 (double) state.store().compactRevision());
+        metrics.gauge("quorate_history_revisions", "The number of revisions since the last compaction.", () ->
+                (double) state.store().historyLength());
     }
 }

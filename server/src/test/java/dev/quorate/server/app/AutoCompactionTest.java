@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.mvcc.Gaps;
 import dev.quorate.server.runtime.MemberSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +21,8 @@ import org.junit.jupiter.api.Test;
 class AutoCompactionTest {
     private final List<String> compactions = new ArrayList<>();
     private long minutes;
+    private LongSupplier current = () -> 1 + minutes;
+    private Gaps gaps = Gaps.NONE;
     private boolean isLeader = true;
     private CompletableFuture<?> outcome = CompletableFuture.completedFuture(null);
 
@@ -37,7 +41,8 @@ class AutoCompactionTest {
     private AutoCompaction auto(boolean byTime, long amount) {
         return new AutoCompaction(
                 new MemberSettings.Retention(byTime, amount),
-                () -> 1 + minutes,
+                () -> current.getAsLong(),
+                () -> gaps,
                 () -> isLeader,
                 revision -> {
                     compactions.add(minutes + ":" + revision);
@@ -112,5 +117,21 @@ class AutoCompactionTest {
         hangs.complete("done");
         pass(auto, 20);
         assertThat(compactions).containsExactly("5:5", "20:20");
+    }
+
+    @Test
+    void revisionModeDoesNotCountSkippedRevisions() {
+        gaps = gaps.with(50, 9000);
+        current = () -> 9000 + minutes;
+        pass(auto(false, 8), 10);
+        assertThat(compactions).containsExactly("5:48", "10:9002");
+    }
+
+    @Test
+    void periodicModeCompactsAnIdleStoreAtItsLastWrite() {
+        gaps = gaps.with(50, 9000).with(9000, 9002);
+        current = () -> 9002;
+        pass(auto(true, Duration.ofHours(1).toNanos()), 200);
+        assertThat(compactions).containsExactly("60:50");
     }
 }

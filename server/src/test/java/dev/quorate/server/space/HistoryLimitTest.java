@@ -10,6 +10,7 @@ import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.DowngradeInfo;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.mvcc.Gaps;
 import dev.quorate.spi.Store;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -26,6 +27,7 @@ class HistoryLimitTest {
 
     private long revision = 1;
     private long compacted;
+    private Gaps gaps = Gaps.NONE;
     private long sizeBytes;
     private long quotaBytes = 2048 * MIB;
     private long nanos;
@@ -50,6 +52,11 @@ class HistoryLimitTest {
             @Override
             public long compactRevision() {
                 return compacted;
+            }
+
+            @Override
+            public Gaps gaps() {
+                return gaps;
             }
 
             @Override
@@ -128,6 +135,40 @@ class HistoryLimitTest {
         assertThat(write(10, 0)).isEqualTo(raised);
         assertThat(write(49_999, 0)).isEqualTo(raised);
         assertThat(write(1, 0)).isEqualTo(raised + 10);
+    }
+
+    private long jump() {
+        gaps = gaps.with(revision, revision + 1_000_000_000);
+        return write(1_000_000_000, 0);
+    }
+
+    @Test
+    void countsAJumpAsOneRevision() {
+        write(10, 0);
+        assertThat(jump()).isZero();
+        assertThat(jump()).isZero();
+        assertThat(write(49_997, 0)).isZero();
+        assertThat(write(1, 0)).isEqualTo(11);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 64, 199000", "false, 64, 150001", "true, 1, 150000"})
+    void countsAnInheritedHistoryAcrossAJump(boolean single, long sizeMib, long expected) {
+        alone = single;
+        revision = 199_999;
+        sizeBytes = sizeMib * MIB;
+        jump();
+        assertThat(write(1, 0)).isEqualTo(expected);
+    }
+
+    @Test
+    void halvesAnInheritedHistoryAcrossAJump() {
+        alone = false;
+        shortLived = true;
+        revision = 99;
+        sizeBytes = 64 * MIB;
+        assertThat(jump()).isZero();
+        assertThat(write(1, 0)).isEqualTo(50);
     }
 
     @Test

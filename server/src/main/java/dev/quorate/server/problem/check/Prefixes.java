@@ -21,9 +21,10 @@ final class Prefixes {
     /** Samples the history of a store. Reads at most a few thousand rows. */
     static Prefixes ofHistory(MvccStore store) {
         Prefixes history = new Prefixes();
-        long first = Math.max(1, store.compactRevision()) + 1;
+        long length = store.historyLength();
         long last = store.revision();
-        for (long revision = first; revision <= last; revision += 1 + (last - first) / REVISIONS) {
+        for (long age = length - 1; age >= 0; age -= 1 + (length - 1) / REVISIONS) {
+            long revision = store.gaps().back(last, age);
             int[] left = {16};
             store.changes(revision, revision, change -> {
                 history.add(change.key(), change.record().length());

@@ -94,7 +94,7 @@ final class SpaceProblems {
                         state.keyMemory().hasSupersededVersions() ? liveShare : 1,
                         large ? deletedShare : Double.NaN,
                         revision,
-                        revision - Math.max(1, store.compactRevision()),
+                        store.historyLength(),
                         keyCount)
                 .problems());
         if (!leased && state.keyMemory().problem().isPresent()) {

@@ -14,6 +14,7 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.server.app.TestMember;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Pools;
@@ -77,6 +78,32 @@ class SpaceProblemsTest {
             assertThat(detailsOf(space)).containsExactly("");
             assertThat(detailsOf(space)).containsExactly("\"/new/\" has about 100 % of the bytes");
         }
+    }
+
+    @Test
+    void countsAndSamplesTheHistoryAcrossJumps() {
+        try (TestMember test = member()) {
+            jump(test, 22_000_000_000_000L);
+            fill(test, "/old/");
+            TestMember.get(
+                    test.services().kv().deleteRange(DeleteRangeRequest.of(KeyRange.prefix(Bytes.utf8("/old/")))));
+            jump(test, 23_000_000_000_000L);
+            SpaceProblems space = checkOf(test);
+            detailsOf(space);
+            assertThat(space.problems())
+                    .singleElement()
+                    .asString()
+                    .contains(": 12 revisions for 0 keys", "\"/old/\" has about 100 % of the written bytes");
+        }
+    }
+
+    private static void jump(TestMember test, long target) {
+        var state = test.member.state();
+        WriteBatch batch = new WriteBatch();
+        state.store().writer().begin(batch);
+        state.store().writer().jump(target);
+        state.engine().write(batch, test.member.applyParts().applier().appliedIndex());
+        state.store().writer().publish();
     }
 
     private static TestMember member() {
