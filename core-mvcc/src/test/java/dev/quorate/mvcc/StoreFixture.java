@@ -6,6 +6,7 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.storage.memory.MapStorageEngine;
 import java.util.List;
@@ -14,15 +15,25 @@ import java.util.function.Function;
 /** An in-memory store, and the calls that the apply thread makes. */
 public final class StoreFixture {
     /** The storage engine. */
-    public final MapStorageEngine engine = new MapStorageEngine();
+    public final StorageEngine engine;
 
     /** The leases. */
     public final MapLeaseAttachments leases = new MapLeaseAttachments();
 
     /** The store; replaced by {@link #reopen}. */
-    public MvccStore store = MvccStore.open(engine, leases);
+    public MvccStore store;
 
     private long mark;
+
+    /** Opens an empty store. */
+    public StoreFixture() {
+        this(new MapStorageEngine());
+    }
+
+    StoreFixture(StorageEngine engine) {
+        this.engine = engine;
+        store = MvccStore.open(engine, leases);
+    }
 
     /** Applies one log entry: executes it, writes the batch and publishes the changes. */
     public <T> T apply(Function<MvccWriter, T> entry) {
