@@ -6,6 +6,7 @@ import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.AlarmAction;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmResponse;
+import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.DowngradeAction;
 import dev.quorate.api.model.DowngradeRequest;
 import dev.quorate.api.model.DowngradeResponse;
@@ -60,5 +61,10 @@ record RemoteMaintenance(Calls calls) implements Maintenance {
     @Override
     public CompletableFuture<DowngradeResponse> downgrade(DowngradeAction action, String version) {
         return calls.call(MaintenanceMethods.DOWNGRADE, new DowngradeRequest(action, version));
+    }
+
+    @Override
+    public CompletableFuture<CompactionResponse> discardHistory() {
+        return calls.call(MaintenanceMethods.DISCARD_HISTORY, new EmptyRequest());
     }
 }

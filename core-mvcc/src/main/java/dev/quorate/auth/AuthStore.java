@@ -43,6 +43,8 @@ public final class AuthStore implements AuthCommand.Target {
     /** Written by the apply thread, before reads see the changes of keys that follow in the log. */
     private volatile AuthState state;
 
+    private volatile long nextRevisionMin; // 0 unless the log can lose entries
+
     /**
      * Reads users and roles from storage.
      *
@@ -120,8 +122,21 @@ public final class AuthStore implements AuthCommand.Target {
         commitRevision(batch);
     }
 
+    /**
+     * Lets the next change skip to an auth revision, so that it repeats none that a shared log has lost. Until then,
+     * current JWTs stay valid.
+     */
+    public void skipTo(long revision) {
+        nextRevisionMin = revision;
+    }
+
+    /** Returns whether an auth revision above the current one may be from lost entries. Thread-safe. */
+    public boolean skipsRevisions() {
+        return nextRevisionMin != 0;
+    }
+
     private void commitRevision(WriteBatch batch) {
-        state = state.withRevision(state.revision() + 1);
+        state = state.withRevision(Math.max(state.revision() + 1, nextRevisionMin));
         batch.put(Buckets.AUTH, Buckets.AUTH_REVISION, Buckets.longBytes(state.revision()));
     }
 

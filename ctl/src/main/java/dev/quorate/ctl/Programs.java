@@ -101,7 +101,11 @@ public final class Programs {
             add(
                     root,
                     "Cluster maintenance commands",
-                    List.of(DoctorCommand.create(), OfflineCommands.recovery(), OfflineCommands.liftVerdict()));
+                    List.of(
+                            DoctorCommand.create(),
+                            OfflineCommands.recovery(),
+                            OfflineCommands.liftVerdict(),
+                            ClusterCommands.discardHistory()));
             add(root, "Browse, export and import commands", BrowseCommands.all());
             add(root, "Browse, export and import commands", List.of(RollbackCommand.create()));
             add(

@@ -2,8 +2,11 @@
 package dev.quorate.api.inbound;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmResponse;
+import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.DowngradeAction;
 import dev.quorate.api.model.DowngradeResponse;
 import dev.quorate.api.model.HashKvResponse;
@@ -73,6 +76,19 @@ public interface Maintenance {
      *     {@code UNKNOWN_METHOD}
      */
     CompletableFuture<DowngradeResponse> downgrade(DowngradeAction action, String version);
+
+    /**
+     * Raises the revision of a store whose log is in a database, and compacts there. This ends all watches as
+     * compacted, and outdates all JWTs. Keys, leases and locks stay. Call it after a restore of the database. Needs the
+     * role {@code root}.
+     *
+     * @return the response, with the new revision. Fails with {@code FAILED_PRECONDITION} on Raft, and by default with
+     *     {@code UNIMPLEMENTED}
+     */
+    default CompletableFuture<CompactionResponse> discardHistory() {
+        return CompletableFuture.failedFuture(
+                new EtcdException(StatusCode.UNIMPLEMENTED, "this store cannot discard its history"));
+    }
 
     /**
      * Returns the prefix quotas of this member; by default, none. Needs the role {@code root}, but no quorum.

@@ -116,6 +116,18 @@ public enum ProblemCode {
                 .findFirst();
     }
 
+    /**
+     * Describes a store of format 1 in a database. That is no problem, so it fails no check.
+     *
+     * @param outdated whether an instance is present that the upgrade would stop
+     */
+    public static String databaseFormatNotice(boolean outdated) {
+        return "The store has format 1, in which each restart of the database ends all watches, and some restores repeat fencing tokens. "
+                + (outdated
+                        ? "It must keep that format while an instance of release 0.0.8 is present."
+                        : "If no instance of release 0.0.8 will start again, upgrade it with sql/postgresql-upgrade-2.sql.");
+    }
+
     /** Returns a problem without times, which the list of a member adds. */
     public Problem of(String subject, String cause) {
         return new Problem(text(), subject, cause, remedy, Instant.EPOCH, null);

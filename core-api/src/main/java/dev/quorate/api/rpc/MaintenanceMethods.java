@@ -5,8 +5,10 @@ import static dev.quorate.api.rpc.Method.IDEMPOTENT;
 import static dev.quorate.api.rpc.Method.NOT_IDEMPOTENT;
 
 import dev.quorate.api.message.MaintenanceMessages;
+import dev.quorate.api.message.ResponseMessages;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmResponse;
+import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.DowngradeRequest;
 import dev.quorate.api.model.DowngradeResponse;
 import dev.quorate.api.model.EmptyRequest;
@@ -19,7 +21,7 @@ import dev.quorate.api.model.StatusResponse;
 import dev.quorate.api.rpc.Method.Codec;
 import org.apiguardian.api.API;
 
-/** The RPCs of {@code etcdserverpb.Maintenance}. */
+/** The RPCs of {@code etcdserverpb.Maintenance} and {@code quoratepb.Database}. */
 @API(status = API.Status.INTERNAL)
 public final class MaintenanceMethods {
 
@@ -82,6 +84,13 @@ public final class MaintenanceMethods {
             NOT_IDEMPOTENT,
             new Codec<>(MaintenanceMessages::downgradeRequest, MaintenanceMessages::write),
             new Codec<>(MaintenanceMessages::downgradeResponse, MaintenanceMessages::write));
+
+    public static final Method<EmptyRequest, CompactionResponse> DISCARD_HISTORY = Method.unary(
+            "quoratepb.Database/DiscardHistory",
+            "/v3/database/discard-history",
+            NOT_IDEMPOTENT,
+            Codec.EMPTY,
+            new Codec<>(ResponseMessages::compaction, ResponseMessages::write));
 
     private MaintenanceMethods() {}
 }

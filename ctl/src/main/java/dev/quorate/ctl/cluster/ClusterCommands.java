@@ -19,4 +19,9 @@ public final class ClusterCommands {
                 MoveLeaderCommand.create(),
                 DowngradeCommands.create());
     }
+
+    /** Returns a command that etcdctl lacks. */
+    public static Command discardHistory() {
+        return DiscardHistoryCommand.create();
+    }
 }

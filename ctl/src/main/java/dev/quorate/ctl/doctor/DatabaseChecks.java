@@ -42,7 +42,8 @@ final class DatabaseChecks {
                 + (survey.members.isEmpty()
                         ? "."
                         : "; " + responded + " of " + survey.members.size() + " instances responded.")
-                + condition(survey);
+                + condition(survey)
+                + format(survey);
         survey.reached.forEach((id, source) -> {
             source.gaps().remove(Check.LAG);
             source.gaps().remove(Check.BACKUP);
@@ -72,6 +73,15 @@ final class DatabaseChecks {
                 + (known(survey, "quorate_database_synchronous_standby").min().orElse(0) == 1
                         ? "Commits wait for a synchronous standby."
                         : "No standby is synchronous, so a failover can lose writes, unless the storage is replicated.");
+    }
+
+    private static String format(Survey survey) {
+        List<Source> old = survey.reached.values().stream()
+                .filter(one -> one.metrics().value("quorate_database_format") == 1)
+                .toList();
+        boolean outdated =
+                old.stream().anyMatch(one -> one.metrics().value("quorate_database_outdated_instances") != 0);
+        return old.isEmpty() ? "" : " " + ProblemCode.databaseFormatNotice(outdated);
     }
 
     private static DoubleStream known(Survey survey, String metric) {

@@ -71,12 +71,12 @@ public final class Authenticator {
             return () -> identify(caller);
         }
         Identity signed = verify(signer, caller.token());
-        return () -> valid(signed);
+        return () -> validSigned(signed);
     }
 
     private Identity userOf(String token, long revision) {
         if (signer != null) {
-            return valid(verify(signer, token));
+            return validSigned(verify(signer, token));
         }
         String user = auth.tokens().use(token, clock.monotonicNanos());
         return valid(user == null ? null : new Identity(user, revision));
@@ -94,6 +94,15 @@ public final class Authenticator {
         }
     }
 
+    /** The caller has waited for the log, so a JWT that is still ahead is from a login that the log has lost. */
+    private Identity validSigned(@Nullable Identity signed) {
+        return valid(auth.skipsRevisions() && isAhead(signed) ? null : signed);
+    }
+
+    private boolean isAhead(@Nullable Identity signed) {
+        return signed != null && Long.compareUnsigned(signed.revision(), state().revision()) > 0;
+    }
+
     private static Identity valid(@Nullable Identity identity) {
         if (identity == null) {
             throw EtcdError.INVALID_AUTH_TOKEN.exception();
@@ -104,7 +113,10 @@ public final class Authenticator {
     /** Returns whether the login that created a token may not be applied on this member yet. */
     boolean mayBeTooEarly(Caller caller, long appliedIndex) {
         String token = caller.token();
-        int point = signer == null ? token.lastIndexOf('.') : -1;
+        if (signer != null) {
+            return auth.skipsRevisions() && isAhead(verify(signer, token));
+        }
+        int point = token.lastIndexOf('.');
         if (point < 0) {
             return false;
         }

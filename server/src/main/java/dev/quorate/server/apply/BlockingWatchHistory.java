@@ -30,9 +30,11 @@ public final class BlockingWatchHistory implements WatchHistory {
     /**
      * Treats all revisions so far as compacted, and the next one too, because the log has lost some of them. Returns
      * the revision that watches see until the store has passed it.
+     *
+     * @param servedRevision counts too, in case the store has already gone back
      */
-    public long disown() {
-        long next = revision() + 2;
+    public long disown(long servedRevision) {
+        long next = Math.max(servedRevision, revision()) + 2;
         floor = next;
         return next;
     }

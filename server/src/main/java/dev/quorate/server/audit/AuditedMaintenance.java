@@ -7,6 +7,7 @@ import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.AlarmAction;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmResponse;
+import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.DowngradeAction;
 import dev.quorate.api.model.DowngradeResponse;
 import dev.quorate.api.model.HashKvResponse;
@@ -78,5 +79,13 @@ record AuditedMaintenance(Maintenance maintenance, CallAudit audit) implements M
     @Override
     public CompletableFuture<QuotaReport> prefixQuotas(List<Bytes> keys) {
         return maintenance.prefixQuotas(keys);
+    }
+
+    @Override
+    public CompletableFuture<CompactionResponse> discardHistory() {
+        return audit.change(
+                Subject.ofNames(MaintenanceMethods.DISCARD_HISTORY),
+                maintenance.discardHistory(),
+                CompactionResponse::header);
     }
 }

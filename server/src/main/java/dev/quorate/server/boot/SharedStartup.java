@@ -48,7 +48,7 @@ final class SharedStartup implements LogStartup {
     private final StorageEngineProvider provider;
     private final InstanceDir folder;
     private volatile List<Problem> obstacles = List.of(); // until the log is open
-    private volatile boolean waited;
+    private volatile long waitedNanos;
 
     SharedStartup(MemberConfig config, Adapters adapters, LogDatabase database) {
         this.config = config;
@@ -106,11 +106,7 @@ final class SharedStartup implements LogStartup {
             host.parts().own(feature::stop);
         }
         describeWait(host, consensus::problems);
-        if (waited) {
-            consensus.startAfterOutage();
-        } else {
-            consensus.start();
-        }
+        consensus.startAfterOutage(waitedNanos);
         return new Instance(member, consensus);
     }
 
@@ -132,15 +128,16 @@ final class SharedStartup implements LogStartup {
 
     /** Returns the ID of the store, as soon as the database has a usable one. */
     private long open(SharedLog log, StartupHost host) {
+        long beganNanos = host.clock().monotonicNanos();
         try {
             while (true) {
                 try {
                     long storeId = log.open().get();
+                    waitedNanos = obstacles.isEmpty() ? 0 : host.clock().monotonicNanos() - beganNanos;
                     obstacles = List.of();
                     return storeId;
                 } catch (ExecutionException e) {
                     obstacles = List.of(obstacleOf(e));
-                    waited = true;
                     host.threads().timer().execute(host.problems()::poll); // logs it even if the wait is short
                     CountDownLatch due = new CountDownLatch(1);
                     var unused = host.threads().timer().schedule(due::countDown, RETRY_MILLIS, TimeUnit.MILLISECONDS);
@@ -179,10 +176,9 @@ final class SharedStartup implements LogStartup {
         }
     }
 
-    /** Only tests set these properties. */
+    /** Only tests set this property. */
     private static LogOptions options() {
         return new LogOptions(
-                !"false".equals(System.getProperty("quorate.database.first-raise")),
                 Long.getLong("quorate.database.snapshot-bytes", LogOptions.DEFAULTS.snapshotBytes()),
                 LogOptions.DEFAULTS.partBytes());
     }

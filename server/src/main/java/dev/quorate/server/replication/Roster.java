@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.replication;
 
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.Member;
 import dev.quorate.membership.Membership;
 import java.util.List;
@@ -17,6 +19,9 @@ public interface Roster {
     /** Runs a change of the members, the leader or the cluster version, or fails if operators cannot change those. */
     <T> CompletableFuture<T> administer(Supplier<CompletableFuture<T>> change);
 
+    /** Ends the watches of all members as compacted, and returns the new revision, or fails if the log cannot. */
+    CompletableFuture<Long> discardHistory();
+
     /** The members of a Raft cluster. */
     record Stored(Membership membership) implements Roster {
         @Override
@@ -27,6 +32,14 @@ public interface Roster {
         @Override
         public <T> CompletableFuture<T> administer(Supplier<CompletableFuture<T>> change) {
             return change.get();
+        }
+
+        @Override
+        public CompletableFuture<Long> discardHistory() {
+            return CompletableFuture.failedFuture(
+                    new EtcdException(
+                            StatusCode.FAILED_PRECONDITION,
+                            "the log is not in a database, so nothing was discarded: on Raft, the flags --bump-revision and --mark-compacted of a restore have this effect"));
         }
     }
 }

@@ -7,6 +7,7 @@ import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.AlarmAction;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmResponse;
+import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.DowngradeAction;
 import dev.quorate.api.model.DowngradeResponse;
 import dev.quorate.api.model.HashKvResponse;
@@ -68,5 +69,10 @@ record CallerMaintenance(Maintenance maintenance, Access access) implements Main
     @Override
     public CompletableFuture<QuotaReport> prefixQuotas(List<Bytes> keys) {
         return access.asAdmin(() -> maintenance.prefixQuotas(keys));
+    }
+
+    @Override
+    public CompletableFuture<CompactionResponse> discardHistory() {
+        return access.asAdmin(maintenance::discardHistory);
     }
 }

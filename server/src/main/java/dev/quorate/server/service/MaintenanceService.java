@@ -12,6 +12,7 @@ import dev.quorate.api.model.AlarmMember;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmResponse;
 import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.DowngradeAction;
 import dev.quorate.api.model.DowngradeResponse;
 import dev.quorate.api.model.EtcdVersion;
@@ -240,5 +241,10 @@ public final class MaintenanceService implements Maintenance {
     @Override
     public CompletableFuture<DowngradeResponse> downgrade(DowngradeAction action, String version) {
         return roster.administer(() -> downgrades.run(action, version));
+    }
+
+    @Override
+    public CompletableFuture<CompactionResponse> discardHistory() {
+        return roster.discardHistory().thenApply(revision -> new CompactionResponse(headers.at(revision)));
     }
 }

@@ -5,6 +5,7 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLog.Condition;
 import dev.quorate.server.shared.log.SharedConsensus.Contact;
@@ -16,10 +17,12 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** The metrics of an instance's database, and those of its problems that stop no request. */
 @API(status = API.Status.INTERNAL)
 public final class DatabaseMonitor {
+    private static final Logger LOG = Logs.of(DatabaseMonitor.class);
     private static final long PROBE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int LAG_SECONDS_MAX = 10;
 
@@ -34,6 +37,8 @@ public final class DatabaseMonitor {
     private final Clock clock;
     private final Metrics.Counter losses;
     private volatile @Nullable Condition condition; // null while it is unknown
+    private int loggedFormat;
+    private boolean loggedOutdated;
     private long countedLosses;
     private long dueNanos;
 
@@ -65,6 +70,12 @@ public final class DatabaseMonitor {
                 "quorate_database_synchronous_standby",
                 "1 if commits wait for a standby; NaN if unknown.",
                 () -> probed(known -> known.synchronousStandby() ? 1 : 0));
+        metrics.gauge(
+                "quorate_database_format",
+                "Format of the store's tables; 0 if unknown.",
+                () -> contact.get().format());
+        metrics.gauge("quorate_database_outdated_instances", "Present instances that read only format 1.", () ->
+                (double) contact.get().outdatedInstances());
     }
 
     private double probed(ToDoubleFunction<Condition> figure) {
@@ -86,6 +97,7 @@ public final class DatabaseMonitor {
         Contact now = contact.get();
         losses.add((double) (now.losses() - countedLosses));
         countedLosses = now.losses();
+        logFormat(now.format(), now.outdatedInstances() > 0);
         if (!now.up()) { // another server may answer next
             condition = null;
             dueNanos = clock.monotonicNanos();
@@ -108,5 +120,23 @@ public final class DatabaseMonitor {
                     + COPIES_MAX + " times the size of the store"));
         }
         return found;
+    }
+
+    private void logFormat(int format, boolean outdated) {
+        if (format == 0) {
+            return;
+        }
+        if (format == 1 && (loggedFormat != 1 || outdated != loggedOutdated)) {
+            LOG.atWarn()
+                    .addKeyValue("notice", ProblemCode.databaseFormatNotice(outdated))
+                    .log(
+                            loggedFormat > 1
+                                    ? "a restore has returned the store to format 1, so its term stays lower than before until it is upgraded again"
+                                    : "the store has an old format");
+        } else if (format > 1 && loggedFormat == 1) {
+            LOG.info("the store was upgraded to format 2");
+        }
+        loggedFormat = format;
+        loggedOutdated = outdated;
     }
 }

@@ -4,9 +4,12 @@ package dev.quorate.server.shared;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.server.shared.log.Fields;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * What the log says about each lease: the entry that has last granted or renewed it, and a time that has certainly
@@ -20,6 +23,9 @@ final class LeaseAges {
 
     private final Map<Long, Long> recent = new LinkedHashMap<>(); // the index of leases without an age, in that order
     private final Map<Long, Start> ageing = new HashMap<>();
+    /** The time of each stall that was the first one since a renewal, by its entry. */
+    private final TreeMap<Long, Long> stalls = new TreeMap<>();
+
     private long millis; // the sum of all logged durations
     private long elapsedIndex; // of the last entry that has logged a duration or an outage
     private long outageMillis;
@@ -66,16 +72,35 @@ final class LeaseAges {
         elapsedIndex = index;
     }
 
+    /** Gives the grace to each lease that no stall has given it since its last renewal. */
+    void stall(long index) {
+        stalls.put(index, millis);
+        Set<Long> firsts = new HashSet<>();
+        firsts.add(stalls.firstKey()); // for imported leases
+        recent.values().forEach(touched -> firsts.add(stalls.higherKey(touched)));
+        ageing.values().forEach(start -> firsts.add(stalls.higherKey(start.index)));
+        stalls.keySet().retainAll(firsts);
+        elapsedIndex = index;
+    }
+
     static long graceMillis(long ttlSeconds) {
         return Math.min(ttlSeconds * 1000, GRACE_MILLIS);
     }
 
     long remainingMillis(long id, long ttlSeconds) {
-        long end = Math.max(startOf(id).millis + ttlSeconds * 1000, outageMillis + graceMillis(ttlSeconds));
+        Start start = startOf(id);
+        Map.Entry<Long, Long> stall = stalls.higherEntry(start.index);
+        long graced = Math.max(outageMillis, stall == null ? 0 : stall.getValue());
+        long end = Math.max(start.millis + ttlSeconds * 1000, graced + graceMillis(ttlSeconds));
         return Math.max(0, end - millis);
     }
 
     void writeTo(ProtoWriter out) {
+        if (!stalls.isEmpty()) {
+            ProtoWriter extension = new ProtoWriter();
+            stalls.forEach((index, time) -> Fields.add(extension, index, time));
+            out.bytesAlways(2, extension.toBytes());
+        }
         Fields.add(out, millis, elapsedIndex, outageMillis, recent.size());
         recent.forEach((id, index) -> Fields.add(out, id, index));
         ageing.forEach((id, start) -> Fields.add(out, id, start.index, start.millis));
@@ -83,6 +108,9 @@ final class LeaseAges {
 
     static LeaseAges read(Fields in) {
         LeaseAges ages = new LeaseAges();
+        for (Fields extension = in.extension(); extension.hasMore(); ) {
+            ages.stalls.put(extension.number(), extension.number());
+        }
         ages.millis = in.number();
         ages.elapsedIndex = in.number();
         ages.outageMillis = in.number();

@@ -23,6 +23,7 @@ import org.slf4j.Logger;
 final class LeaseTimers {
     private static final Logger LOG = Logs.of(LeaseTimers.class);
     private static final long ELAPSE_MILLIS = 1000;
+    private static final long LONG_OUTAGE_MILLIS = 10_000;
     private static final int EXPIRIES_MAX = 500;
     private static final int KEYS_MAX = 2000;
 
@@ -85,6 +86,32 @@ final class LeaseTimers {
         giveGrace();
     }
 
+    void stalled(long millis, long index) {
+        interrupted(millis > LONG_OUTAGE_MILLIS, index);
+        if (lessor.isPrimary() && lessor.size() > 0) {
+            warn(TimeUnit.MILLISECONDS.toNanos(millis));
+        }
+    }
+
+    /**
+     * Lets the timers catch up with the ages, which exclude the time in which appends have stalled. So each stall is
+     * added once, however many instances have seen or logged it.
+     *
+     * @param severe whether the grace is also due to leases that have had it since their last renewal
+     */
+    void interrupted(boolean severe, long index) {
+        if (severe) {
+            ages.outage(index);
+        } else {
+            ages.stall(index);
+        }
+        mark(index);
+        discard();
+        if (lessor.isPrimary()) {
+            lessor.prolong(clock.monotonicNanos(), ages::remainingMillis);
+        }
+    }
+
     private void giveGrace() {
         discard();
         if (lessor.isPrimary()) {
@@ -102,19 +129,19 @@ final class LeaseTimers {
         return !overdue.isEmpty();
     }
 
-    List<Bytes> commands(boolean leaving) {
+    List<Bytes> commands(boolean flush) {
         List<Bytes> commands = new ArrayList<>(due);
         due.clear();
         probed.addAll(overdue);
         overdue.clear();
         long millis = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - markNanos);
-        if ((leaving || millis >= ELAPSE_MILLIS) && lessor.size() > 0) {
+        if ((flush || millis >= ELAPSE_MILLIS) && lessor.size() > 0) {
             commands.add(LogCommand.ELAPSE.entry(markIndex, millis));
         }
         return commands;
     }
 
-    boolean appended(long stalledNanos, boolean outage, boolean leads) {
+    boolean appended(long stalledNanos, boolean grace, boolean leads) {
         if (stalledNanos > 0 || !leads) {
             discard(); // the lessor returns overdue leases again
         }
@@ -122,16 +149,20 @@ final class LeaseTimers {
             markNanos += Math.min(stalledNanos, clock.monotonicNanos() - markNanos);
             lessor.extend(clock.monotonicNanos(), stalledNanos);
         }
-        if (outage && lessor.size() > 0) {
+        if (grace && lessor.size() > 0) {
             giveGrace();
             if (leads) {
-                LOG.atWarn()
-                        .addKeyValue("outage", DurationText.format(stalledNanos))
-                        .log("extended the leases, because they could not be renewed through the database");
+                warn(stalledNanos);
             }
         }
         due.addAll(probed);
         probed.clear();
         return !due.isEmpty() || !overdue.isEmpty();
+    }
+
+    private static void warn(long stalledNanos) {
+        LOG.atWarn()
+                .addKeyValue("outage", DurationText.format(stalledNanos))
+                .log("extended the leases, because they could not be renewed through the database");
     }
 }

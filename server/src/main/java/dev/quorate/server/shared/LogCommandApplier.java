@@ -4,7 +4,6 @@ package dev.quorate.server.shared;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.membership.MembershipChange;
-import dev.quorate.mvcc.MvccWriter;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandContext;
 import dev.quorate.schema.CommandStage;
@@ -15,11 +14,9 @@ import dev.quorate.server.shared.log.Fields;
 import dev.quorate.server.shared.log.LogCommand;
 
 /** Applies the {@linkplain LogCommand commands of a shared log}, and passes all other commands on. */
-record LogCommandApplier(CommandStage next, MemberState state, LeaseTimers leases, Metrics.Counter expiries)
+record LogCommandApplier(
+        CommandStage next, MemberState state, LeaseTimers leases, Jumps jumps, Metrics.Counter expiries)
         implements CommandStage {
-    /** The step of a raise if the database's clock is not ahead of the revision. */
-    private static final long STEP_WITHOUT_CLOCK = 1_000_000_000;
-
     @Override
     @SuppressWarnings("unchecked") // an unknown command has no response
     public <R> R apply(Command<R> command, CommandContext context) {
@@ -54,11 +51,14 @@ record LogCommandApplier(CommandStage next, MemberState state, LeaseTimers lease
             case JOIN ->
                 state.membership().apply(new MembershipChange.Add(MemberRecords.decode(message)), context.batch());
             case LEAVE -> state.membership().forget(in.number(), context.batch());
-            case RAISE -> raise(in.number(), in.number(), in.number() != 0, context);
+            case RAISE -> jumps.raise(in.number(), in.number(), in.number() != 0, context);
+            case JUMP ->
+                jumps.jump(in.number(), in.number(), in.number() != 0, in.number() != 0, in.number() != 0, context);
             case RENEW -> leases.renew(in.number(), context.index());
             case EXPIRE -> expire(in.number(), in.number(), context);
             case ELAPSE -> leases.elapse(in.number(), in.number(), context.index());
             case OUTAGE -> leases.outage(context.index());
+            case STALL -> leases.stalled(in.number(), context.index());
         }
     }
 
@@ -67,19 +67,5 @@ record LogCommandApplier(CommandStage next, MemberState state, LeaseTimers lease
             apply(new Command.LeaseRevoke(id), context);
             expiries.add(1);
         }
-    }
-
-    /** A client that has seen a revision resumes its watch at the next one, so that one is skipped too. */
-    private void raise(long byClock, long floor, boolean newIdentity, CommandContext context) {
-        MvccWriter keys = state.store().writer();
-        if (!newIdentity && keys.view().compactRevision() > floor + 1) {
-            return;
-        }
-        long used = Math.max(floor, keys.view().revision());
-        long revision = byClock > used + 1 ? byClock : used + STEP_WITHOUT_CLOCK;
-        keys.raise(revision);
-        state.compactor().schedule();
-        state.auth().raiseRevision(revision, context.batch());
-        leases.outage(context.index());
     }
 }

@@ -31,6 +31,7 @@ final class MemberReplica implements Replica {
     private final MemberState state;
     private final Member.ApplyParts parts;
     private final LeaseTimers leases;
+    private final Jumps jumps;
     private final Limits limits;
     private long installedIndex;
     private long installedSum;
@@ -40,10 +41,12 @@ final class MemberReplica implements Replica {
         state = member.state();
         parts = member.applyParts();
         leases = new LeaseTimers(state.lessor(), environment.clock(), parts.applier()::appliedIndex);
+        jumps = new Jumps(state, leases);
+        state.store().refuseSkipped();
         Metrics.Counter expiries = environment
                 .metrics()
                 .counter("etcd_debugging_server_lease_expired_total", "The total number of expired leases.");
-        parts.applier().prepend(next -> new LogCommandApplier(next, state, leases, expiries));
+        parts.applier().prepend(next -> new LogCommandApplier(next, state, leases, jumps, expiries));
         MemberSettings settings = member.settings();
         long capacity = settings.onHeap()
                 ? KeyMemory.rowBytesMax(environment.memory().share(MemoryBudget.Use.KEYS))
@@ -95,22 +98,30 @@ final class MemberReplica implements Replica {
         return since.isPresent() ? OptionalLong.of(installedSum + since.getAsLong()) : since;
     }
 
-    /** The content is the length of a head (4 bytes), the head with the sum and the ages of leases, and the rows. */
+    /**
+     * The content is the length of a head (4 bytes), the head with the jumps, the sum and the ages of leases, and the
+     * rows.
+     */
     @Override
     public InputStream snapshot() throws IOException {
+        ProtoWriter head = new ProtoWriter();
+        jumps.writeTo(head);
         return content(
-                sumAt(parts.applier().appliedIndex()).orElseThrow(), leases.ages(), StoreStreams.open(state.engine()));
+                head,
+                sumAt(parts.applier().appliedIndex()).orElseThrow(),
+                leases.ages(),
+                StoreStreams.open(state.engine()));
     }
 
-    static InputStream content(long sum, LeaseAges ages, InputStream rows) {
-        ProtoWriter fields = Fields.of(sum);
-        ages.writeTo(fields);
-        return Fields.prefix(fields.toBytes(), rows);
+    static InputStream content(ProtoWriter head, long sum, LeaseAges ages, InputStream rows) {
+        ages.writeTo(Fields.add(head, sum));
+        return Fields.prefix(head.toBytes(), rows);
     }
 
     @Override
     public void install(long index, long term, InputStream content) throws IOException {
         Fields head = new Fields(Fields.readPrefix(content));
+        jumps.restore(head);
         installedIndex = index;
         installedSum = head.number();
         leases.restore(LeaseAges.read(head));
@@ -123,9 +134,14 @@ final class MemberReplica implements Replica {
     }
 
     @Override
-    public long suspend() {
+    public Fate fateOf(long revision) {
+        return jumps.fateOf(revision);
+    }
+
+    @Override
+    public long suspend(long servedRevision) {
         member.replication().reads().suspend(true);
-        long floor = parts.history().disown();
+        long floor = parts.history().disown(servedRevision);
         parts.watches().restored();
         return floor;
     }
@@ -143,12 +159,12 @@ final class MemberReplica implements Replica {
     }
 
     @Override
-    public List<Bytes> leaseCommands(boolean leaving) {
-        return leases.commands(leaving);
+    public List<Bytes> leaseCommands(boolean flush) {
+        return leases.commands(flush);
     }
 
     @Override
-    public boolean appended(long stalledNanos, boolean outage, boolean leads) {
-        return leases.appended(stalledNanos, outage, leads);
+    public boolean appended(long stalledNanos, boolean grace, boolean leads) {
+        return leases.appended(stalledNanos, grace, leads);
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.shared;
 
+import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.memory.MemoryBudget;
@@ -76,7 +77,7 @@ public record SharedMember(Member member, SharedConsensus log) {
         member.join(
                 log,
                 new RequestIds(ports.random()),
-                new Instances(member.membership(), settings.memberId()),
+                new Instances(member.membership(), settings.memberId(), log),
                 replication -> new LoggedLeases(member.state().lessor(), replication, environment.clock()));
         environment.problems().watch(log::problems);
         return new SharedMember(member, log);
@@ -84,14 +85,19 @@ public record SharedMember(Member member, SharedConsensus log) {
 
     /** Returns the snapshot of a replica that has these rows, and has applied no entry. */
     public static InputStream replicaOf(InputStream rows) {
-        return MemberReplica.content(0, new LeaseAges(), rows);
+        return MemberReplica.content(new ProtoWriter(), 0, new LeaseAges(), rows);
     }
 
     /** No instance calls another, so that a clone of the database cannot reach the original's instances. */
-    private record Instances(Membership membership, long self) implements Roster {
+    private record Instances(Membership membership, long self, SharedConsensus log) implements Roster {
         @Override
         public List<dev.quorate.api.model.Member> callable() {
             return membership.members().stream().filter(one -> one.id() == self).toList();
+        }
+
+        @Override
+        public CompletableFuture<Long> discardHistory() {
+            return log.discardHistory();
         }
 
         @Override

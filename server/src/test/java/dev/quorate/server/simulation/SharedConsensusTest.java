@@ -140,7 +140,7 @@ final class SharedConsensusTest extends ConsensusContract implements Clock {
                     id,
                     new SharedConsensus.Ports(
                             client, this, this, this, thread, SharedConsensusTest.this, random::nextInt),
-                    new LogOptions(true, 1024, 256),
+                    new LogOptions(1024, 256),
                     new MemoryShare(1 << 20),
                     TimeUnit.SECONDS.toNanos(15));
         }
@@ -195,7 +195,12 @@ final class SharedConsensusTest extends ConsensusContract implements Clock {
         public void abandonProposals() {}
 
         @Override
-        public long suspend() {
+        public Fate fateOf(long revision) {
+            return revision > revision() ? Fate.LOST : Fate.KEPT;
+        }
+
+        @Override
+        public long suspend(long servedRevision) {
             throw new AssertionError("the database has lost nothing");
         }
 

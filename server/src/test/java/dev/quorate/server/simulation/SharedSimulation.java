@@ -56,7 +56,7 @@ final class SharedSimulation implements Rules, Chance {
 
     SharedSimulation(long seed) {
         random = new SplittableRandom(seed);
-        options = new LogOptions(true, 2000L << dice(5), 512 << dice(4));
+        options = new LogOptions(2000L << dice(5), 512 << dice(4));
     }
 
     @Override

@@ -22,6 +22,7 @@ import dev.quorate.api.rpc.WatchMethods;
 import dev.quorate.wire.etcdserverpb.RangeStreamResponse;
 import dev.quorate.wire.etcdserverpb.RpcProto;
 import dev.quorate.wire.etcdserverpb.WatchRequest;
+import dev.quorate.wire.quoratepb.QuorateProto;
 import dev.quorate.wire.v3electionpb.V3ElectionProto;
 import dev.quorate.wire.v3lockpb.V3LockProto;
 import java.io.IOException;
@@ -44,7 +45,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Compares the constants that describe the RPCs with etcd's declarations. */
 class MethodsTest {
     static final Map<String, MethodDescriptor> DECLARED = Stream.of(
-                    RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor())
+                    RpcProto.getDescriptor(),
+                    V3LockProto.getDescriptor(),
+                    V3ElectionProto.getDescriptor(),
+                    QuorateProto.getDescriptor())
             .flatMap(file -> file.getServices().stream())
             .flatMap(service -> service.getMethods().stream())
             .collect(Collectors.toMap(

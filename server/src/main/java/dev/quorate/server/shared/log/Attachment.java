@@ -28,6 +28,10 @@ final class Attachment {
         return server.identity();
     }
 
+    int format() {
+        return server.format();
+    }
+
     void confirm(long row, long sentNanos, boolean hello) {
         confirmedRow = row;
         confirmedNanos = sentNanos;

@@ -8,33 +8,56 @@ import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.raft.spi.SharedLog.Row;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.raft.spi.SharedLogException.Kind;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The data of a row: what one instance has appended with one call.
+ * The data of a row: what one instance has appended with one call. It begins with its format, which also covers the
+ * commands and how the sums of writes are computed. In format 2, the database adds the stamp as the last eight bytes.
  *
  * @param session the row with which the writer has joined; 0 in a row that has a {@link Hello} as its only item
  * @param sequence grows with each batch of the writer, and stays in a retry
+ * @param stampMicros the database's clock at the append; 0 in format 1, and before the append
  */
-record Batch(long writer, long session, long sequence, Progress progress, List<Item> items) {
-    /** The format of rows and snapshots. It also covers the commands, and how the sums of writes are computed. */
-    static final int FORMAT = 1;
+record Batch(long writer, long session, long sequence, Progress progress, List<Item> items, long stampMicros) {
+    static final int FORMAT_MAX = 2;
+
+    /**
+     * The sequence number of a hello, after which the batches count on. Release 0.0.8 counts from 0, so the rows and
+     * snapshots of format 1 record which instances can follow an upgrade.
+     */
+    static final long FIRST_SEQUENCE = 1L << 48;
 
     /** What the writer had applied, and the database's clock as it last saw it. */
     record Progress(long row, long index, long sum, long clockMicros) {}
 
-    /** The position in this list is stored. */
     enum Type {
-        COMMAND,
-        HELLO,
+        COMMAND(0),
+        HELLO(1),
         /** Takes over the chores, if the term is still the current one. */
-        CLAIM,
+        CLAIM(2),
         /** Removes the instance whose ID is the data. */
-        DROP
-    }
+        DROP(3);
 
-    private static final List<Type> TYPES = List.of(Type.values());
+        private static final List<Type> ALL = List.of(values());
+
+        private final int stored;
+
+        Type(int stored) {
+            this.stored = stored;
+        }
+
+        static Type of(long stored) {
+            for (Type type : ALL) {
+                if (type.stored == stored) {
+                    return type;
+                }
+            }
+            throw new MalformedProtoException("an item has the unknown type " + stored);
+        }
+    }
 
     /** @param term unless it is 0 or the item is a claim, the item counts only if its writer leads in this term */
     record Item(Type type, long term, Bytes data) {
@@ -46,12 +69,14 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
     /**
      * The first row of an instance under each identity of the database, and after it was dropped. It may be repeated.
      *
-     * @param floor a revision of a lost history, which the store must exceed; 0 for none
+     * @param floor a revision that the store must exceed; 0 for none
+     * @param raises in format 2, whether clients may have seen the floor, so that the history must be compacted past
+     *     it. In format 1, whether a new store begins with a raise
      */
-    record Hello(String identity, long floor, boolean firstRaise, Replica.Limits limits, Bytes member) {
+    record Hello(String identity, long floor, boolean raises, Replica.Limits limits, Bytes member) {
         Item item() {
             ProtoWriter out = new ProtoWriter().stringAlways(2, identity);
-            Fields.add(out, floor, firstRaise ? 1 : 0, limits.configured(), limits.initial(), limits.capacity());
+            Fields.add(out, floor, raises ? 1 : 0, limits.configured(), limits.initial(), limits.capacity());
             return new Item(Type.HELLO, 0, out.bytesAlways(2, member).toBytes());
         }
 
@@ -66,11 +91,17 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
         }
     }
 
-    Bytes encode() {
+    /** Returns null for a batch of an instance that has joined. */
+    @Nullable
+    Hello hello() {
+        return items.isEmpty() || items.get(0).type != Type.HELLO ? null : Hello.decode(items.get(0).data);
+    }
+
+    Bytes encode(int format) {
         ProtoWriter out = Fields.of(
-                FORMAT, writer, session, sequence, progress.row, progress.index, progress.sum, progress.clockMicros);
+                format, writer, session, sequence, progress.row, progress.index, progress.sum, progress.clockMicros);
         for (Item item : items) {
-            Fields.add(out, TYPES.indexOf(item.type), item.term).bytesAlways(2, item.data);
+            Fields.add(out, item.type.stored, item.term).bytesAlways(2, item.data);
         }
         return out.toBytes();
     }
@@ -78,16 +109,20 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
     /** @throws SharedLogException if the row is not understood completely */
     static Batch decode(Row row) {
         try {
-            Fields in = new Fields(row.data());
-            requireFormat(in.number());
+            Bytes data = row.data();
+            boolean stamped = requireFormat(new Fields(data).number()) > 1;
+            int end = Math.max(0, data.length() - (stamped ? Long.BYTES : 0));
+            Fields in = new Fields(data.slice(0, end));
+            var unused = in.number();
             Batch batch = new Batch(
                     in.number(),
                     in.number(),
                     in.number(),
                     new Progress(in.number(), in.number(), in.number(), in.number()),
-                    new ArrayList<>());
+                    new ArrayList<>(),
+                    stamped ? ByteBuffer.wrap(data.sharedArray()).getLong(data.sharedOffset() + end) : 0);
             while (in.hasMore()) {
-                batch.items.add(item(in.number(), in.number(), in.bytes()));
+                batch.items.add(item(Type.of(in.number()), in.number(), in.bytes()));
             }
             return batch;
         } catch (MalformedProtoException e) {
@@ -95,11 +130,7 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
         }
     }
 
-    private static Item item(long number, long term, Bytes data) {
-        if (number < 0 || number >= TYPES.size()) {
-            throw new MalformedProtoException("an item has the unknown type " + number);
-        }
-        Type type = TYPES.get((int) number);
+    private static Item item(Type type, long term, Bytes data) {
         if (type == Type.HELLO) { // the fold must not fail in the middle of a row
             var unused = Hello.decode(data);
         } else if (type == Type.DROP) {
@@ -108,13 +139,15 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
         return new Item(type, term, data);
     }
 
-    static void requireFormat(long format) {
-        if (format != FORMAT) {
+    static long requireFormat(long format) {
+        if (format < 1 || format > FORMAT_MAX) {
             throw new SharedLogException(
                     Kind.UNUSABLE,
-                    "the log has data of format " + format + ", and this release reads only format " + FORMAT,
+                    "the log has data of format " + format + ", and this release reads only formats up to "
+                            + FORMAT_MAX,
                     "upgrade this instance");
         }
+        return format;
     }
 
     static SharedLogException corrupt(String cause) {

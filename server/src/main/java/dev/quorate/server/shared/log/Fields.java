@@ -16,9 +16,13 @@ import org.apiguardian.api.API;
 /** Reads a protobuf message that has all of its fields, in their order. Anything else is malformed. */
 @API(status = API.Status.INTERNAL)
 public final class Fields {
+    private static final int BYTES_TAG = (2 << 3) | 2;
+
+    private final Bytes message;
     private final ProtoReader reader;
 
     public Fields(Bytes message) {
+        this.message = message;
         reader = new ProtoReader(message);
     }
 
@@ -49,6 +53,12 @@ public final class Fields {
 
     public boolean hasMore() {
         return reader.remaining() > 0;
+    }
+
+    /** Reads the fields that format 2 nests before the next number of format 1. Returns none if a number is next. */
+    public Fields extension() {
+        boolean nested = hasMore() && message.at(message.length() - reader.remaining()) == BYTES_TAG;
+        return new Fields(nested ? bytes() : Bytes.EMPTY);
     }
 
     public long number() {

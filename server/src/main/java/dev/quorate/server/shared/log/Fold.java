@@ -21,6 +21,10 @@ import java.util.function.IntConsumer;
 final class Fold {
     private static final long MICROS_OF_2020 = 1_577_836_800_000_000L;
     private static final int MICROS_PER_REVISION = 10;
+    private static final int MICROS_PER_TERM = 1000;
+    /** The leader appends every two seconds. After a longer pause, other tables may have been in use meanwhile. */
+    private static final long COLD_MICROS = 10_000_000;
+
     private static final int IDENTITIES_MAX = 32;
     /** The space that the database needs for a row, beside its data. */
     private static final int ROW_BYTES = 160;
@@ -43,6 +47,8 @@ final class Fold {
 
     /** Until the first hello, this is the least quota that imported data needs. */
     private long quota;
+    /** The stamp of the last row; 0 if it has none. */
+    private long stampMicros;
 
     /** Returns the state of a store that begins with imported data. Each raise will exceed its revision. */
     static Fold ofImport(Position position, long revision, long quotaBytes, long clockMicros) {
@@ -68,6 +74,10 @@ final class Fold {
     void next(Row row, Batch batch, List<Entry> entries, IntConsumer fenced) {
         position = row.position();
         bytes += ROW_BYTES + row.data().length();
+        if (batch.stampMicros() != 0) {
+            jumpIfDue(batch, entries);
+        }
+        stampMicros = batch.stampMicros();
         if (!counts(batch)) {
             return;
         }
@@ -96,6 +106,38 @@ final class Fold {
                         progress.clockMicros()));
     }
 
+    /** Lets the revision and the term pass those of any history that the database may have lost before this row. */
+    private void jumpIfDue(Batch batch, List<Entry> entries) {
+        Batch.Hello hello = batch.hello();
+        boolean newIdentity = hello != null && !hello.identity().equals(identities.peekLast());
+        boolean cold = stampMicros == 0 || isColdAt(batch.stampMicros()) || (hello != null && instances.isEmpty());
+        long floor = hello == null ? 0 : hello.floor();
+        if (newIdentity || cold || floor != 0) {
+            term = Math.max(term, (batch.stampMicros() - MICROS_OF_2020) / MICROS_PER_TERM);
+            lead(leader, entries);
+            boolean compacts = hello != null && hello.raises();
+            long target = revisionAt(batch.stampMicros());
+            add(LogCommand.JUMP.entry(target, floor, compacts ? 1 : 0, newIdentity ? 1 : 0, cold ? 1 : 0), entries);
+        }
+    }
+
+    /** Returns whether the last row is stamped, and so old that a row at this time would cause a jump. */
+    boolean isColdAt(long clockMicros) {
+        return stampMicros != 0 && clockMicros - stampMicros > COLD_MICROS;
+    }
+
+    /** Returns the format of the last row. */
+    int format() {
+        return stampMicros == 0 ? 1 : 2;
+    }
+
+    /** Counts the present instances that read only format 1. */
+    long outdatedInstances() {
+        return instances.values().stream()
+                .filter(one -> one.sequence < Batch.FIRST_SEQUENCE)
+                .count();
+    }
+
     private void add(Bytes data, List<Entry> entries) {
         entries.add(new Entry(term, ++index, EntryType.NORMAL, data));
     }
@@ -111,8 +153,8 @@ final class Fold {
             lead(batch.writer(), entries);
         }
         boolean changed = !hello.identity().equals(identities.peekLast());
-        boolean raises = changed && (hello.firstRaise() || !identities.isEmpty());
-        if (raises || hello.floor() != 0) {
+        boolean raises = changed && (hello.raises() || !identities.isEmpty());
+        if (format() == 1 && (raises || hello.floor() != 0)) {
             add(
                     LogCommand.RAISE.entry(revisionAt(batch.progress().clockMicros()), hello.floor(), raises ? 1 : 0),
                     entries);
@@ -145,7 +187,7 @@ final class Fold {
         }
     }
 
-    /** Returns the revision of a raise at a time of the database's clock. */
+    /** Returns the revision of a jump or raise at a time of the database's clock. */
     long revisionAt(long clockMicros) {
         return (clockMicros - MICROS_OF_2020) / MICROS_PER_REVISION + revisionOffset;
     }
@@ -168,7 +210,11 @@ final class Fold {
     }
 
     Bytes encode() {
-        ProtoWriter out = Fields.of(position.row()).bytesAlways(2, position.link());
+        ProtoWriter out = new ProtoWriter();
+        if (format() > 1) {
+            out.bytesAlways(2, Fields.of(stampMicros).toBytes());
+        }
+        Fields.add(out, position.row()).bytesAlways(2, position.link());
         Fields.add(out, index, term, leader, bytes, revisionOffset, quota, identities.size());
         identities.forEach(identity -> out.stringAlways(2, identity));
         instances.forEach(
@@ -178,6 +224,8 @@ final class Fold {
 
     void restore(Bytes encoded) {
         Fields in = new Fields(encoded);
+        Fields extension = in.extension();
+        stampMicros = extension.hasMore() ? extension.number() : 0;
         position = new Position(in.number(), in.bytes());
         index = in.number();
         term = in.number();

@@ -8,7 +8,7 @@ import java.io.InputStream;
 import org.apiguardian.api.API;
 
 /**
- * The beginning of a log whose store was imported.
+ * The beginning of a log whose store was imported. Its snapshot precedes all stamped rows, so it has format 1.
  *
  * @param position of its first row, which is never folded
  */
@@ -26,7 +26,7 @@ public record ImportedLog(Position position) {
      * @param digest results if the parts follow the position like rows
      */
     public StoredSnapshot snapshot(long id, long sizeBytes, Position digest) {
-        Bytes manifest = new Manifest(0, sizeBytes, digest.link()).encode();
+        Bytes manifest = new Manifest(0, sizeBytes, digest.link()).encode(1);
         return new StoredSnapshot(id, position, (int) (digest.row() - position.row()), manifest);
     }
 }

@@ -39,10 +39,15 @@ final class Lane {
         return failure;
     }
 
+    /** Returns for how long calls have been pending or failing. */
+    long waitedNanos() {
+        return busy || failure != null ? loop.now() - sinceNanos : 0;
+    }
+
     /** Returns why the calls do not succeed, unless that has only just begun and may pass. */
     @Nullable
     SharedLogException trouble() {
-        boolean lasts = (busy || failure != null) && loop.now() - sinceNanos > UNAVAILABLE_NANOS;
+        boolean lasts = waitedNanos() > UNAVAILABLE_NANOS;
         if (failure != null) {
             return lasts || failure.kind() == Kind.UNUSABLE ? failure : null;
         }

@@ -16,7 +16,10 @@ public enum LogCommand {
     JOIN(9001),
     /** Removes an instance. It has the ID. */
     LEAVE(9002),
-    /** Raises the revision. It has the target, the revision to exceed, and 1 if the database has a new identity. */
+    /**
+     * Raises and compacts in format 1. It has the target, the revision to exceed, and 1 if the database has a new
+     * identity.
+     */
     RAISE(9003),
     /** Renews a lease. It has the ID. */
     RENEW(9004),
@@ -24,8 +27,15 @@ public enum LogCommand {
     EXPIRE(9005),
     /** States that time has passed since an entry was applied. It has that index and the milliseconds. */
     ELAPSE(9006),
-    /** States that an outage has ended, in which leases could not be renewed. */
-    OUTAGE(9007);
+    /** States that an outage has ended in format 1, during which leases could not be renewed. */
+    OUTAGE(9007),
+    /**
+     * Skips revisions in format 2. It has the target, the revision to exceed, and three flags: whether to compact past
+     * that revision, whether the database has a new identity, and whether this is a cold start.
+     */
+    JUMP(9008),
+    /** Replaces {@link #OUTAGE} in format 2. It has the milliseconds of the outage. */
+    STALL(9009);
 
     private static final List<LogCommand> ALL = List.of(values());
 

@@ -6,10 +6,9 @@ import org.apiguardian.api.API;
 /**
  * Settings of a shared log that only tests change.
  *
- * @param firstRaise whether a new store begins with a raise; otherwise its revisions equal those of a new etcd
  * @param snapshotBytes the least growth of the log between two snapshots
  */
 @API(status = API.Status.INTERNAL)
-public record LogOptions(boolean firstRaise, long snapshotBytes, int partBytes) {
-    public static final LogOptions DEFAULTS = new LogOptions(true, 4 << 20, 512 << 10);
+public record LogOptions(long snapshotBytes, int partBytes) {
+    public static final LogOptions DEFAULTS = new LogOptions(4 << 20, 512 << 10);
 }

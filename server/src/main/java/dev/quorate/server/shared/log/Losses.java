@@ -14,11 +14,32 @@ final class Losses {
     private @Nullable Problem last;
     private long lastNanos;
     private long count;
+    private boolean recovering; // from a witnessed loss, which may take several reloads
 
     void witnessed(String cause, long now) {
+        if (!recovering) {
+            report(cause, now);
+            count++;
+            recovering = true;
+        }
+    }
+
+    void suspected(long revision, long now) {
+        if (!recovering) {
+            report(
+                    "the database may have lost writes up to revision " + revision
+                            + ": it was restarted, restored or idle while this instance was away, and no longer has the history to check them",
+                    now);
+        }
+    }
+
+    void recovered() {
+        recovering = false;
+    }
+
+    private void report(String cause, long now) {
         last = ProblemCode.DATABASE_LOSS.of(cause);
         lastNanos = now;
-        count++;
     }
 
     long count() {

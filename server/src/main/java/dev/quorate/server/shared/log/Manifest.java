@@ -12,10 +12,8 @@ import dev.quorate.raft.spi.SharedLog.StoredSnapshot;
  * @param digest the link that results if the parts follow the snapshot's position like rows
  */
 record Manifest(long logBytes, long sizeBytes, Bytes digest) {
-    Bytes encode() {
-        return Fields.of(Batch.FORMAT, logBytes, sizeBytes)
-                .bytesAlways(2, digest)
-                .toBytes();
+    Bytes encode(int format) {
+        return Fields.of(format, logBytes, sizeBytes).bytesAlways(2, digest).toBytes();
     }
 
     /** A malformed manifest gets a digest that no content has. */

@@ -26,7 +26,7 @@ final class Outbox {
     private final MemoryShare memory;
     private final long timeoutNanos;
     private @Nullable List<Batch.Item> items; // of the open batch: first those of the sent proposals
-    private long sequence;
+    private long sequence = Batch.FIRST_SEQUENCE;
     private long openedNanos;
 
     Outbox(MemoryShare memory, long timeoutNanos) {

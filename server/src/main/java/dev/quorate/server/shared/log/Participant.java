@@ -2,6 +2,7 @@
 package dev.quorate.server.shared.log;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
@@ -50,7 +51,6 @@ final class Participant implements SnapshotLoader.Host {
     private final SharedLog log;
     private final Replica replica;
     private final ConsensusListener listener;
-    private final boolean firstRaise;
     private final Loop loop;
     private final Outbox outbox;
     private final PendingReads reads;
@@ -68,6 +68,7 @@ final class Participant implements SnapshotLoader.Host {
     private Phase phase = new Phase.Loading(Unlogged.NONE);
     private Attachment attachment = new Attachment(new Server("", 0, 0));
     private String verifiedIdentity = ""; // of the last server that had the last applied row
+    private CompletableFuture<Long> served = new CompletableFuture<>(); // the revision at which it next serves
     private boolean leaving;
 
     private long appendDueNanos; // since when an append should have succeeded
@@ -75,7 +76,8 @@ final class Participant implements SnapshotLoader.Host {
     private boolean hintsWork;
     private boolean pollDue;
     private boolean appendDue;
-    private boolean outageDue; // the next batch gives the leases time on all instances
+    private long outageNanos; // of an outage that the next batch logs, to give the leases time on all instances
+    private long sentOutageNanos; // of the one in the open batch
     private long appendedTerm; // after the last own append that has succeeded
 
     Participant(
@@ -87,7 +89,6 @@ final class Participant implements SnapshotLoader.Host {
         log = ports.log();
         replica = ports.replica();
         listener = ports.listener();
-        firstRaise = options.firstRaise();
         presence = new Presence(self, fold);
         loader = new SnapshotLoader(log, fold, replica, ports.spool(), this);
         keeper = new SnapshotKeeper(log, fold, replica, options, ports.random(), loop);
@@ -96,7 +97,7 @@ final class Participant implements SnapshotLoader.Host {
         status = new ConsensusStatus(self, 0, 0, 0, 0, 0);
         currentNanos = loop.now();
         appendDueNanos = currentNanos;
-        contact = new SharedConsensus.Contact(true, currentNanos, 0);
+        contact = new SharedConsensus.Contact(true, currentNanos, 0, 0, 0);
     }
 
     SharedConsensus.Contact contact() {
@@ -116,8 +117,18 @@ final class Participant implements SnapshotLoader.Host {
         attachment.hintedRow = Math.max(attachment.hintedRow, row);
     }
 
-    void waited() {
-        phase = phase.with(new Unlogged(phase.unlogged().floor(), true));
+    void waited(long nanos) {
+        phase = phase.with(phase.unlogged().waited(nanos));
+    }
+
+    /** Joins again as if it had witnessed a loss. Returns the revision afterwards. */
+    CompletableFuture<Long> discardHistory() {
+        LOG.atWarn()
+                .addKeyValue("revision", replica.revision())
+                .log("discarding the history on request, so all watches end as compacted");
+        phase = phase.with(phase.unlogged().above(replica.revision(), true));
+        attach(attachment.server);
+        return served;
     }
 
     void leave() {
@@ -127,6 +138,7 @@ final class Participant implements SnapshotLoader.Host {
     void close() {
         keeper.reset();
         outbox.settle();
+        served.completeExceptionally(EtcdError.STOPPED.exception());
         left.complete(null);
     }
 
@@ -140,10 +152,15 @@ final class Participant implements SnapshotLoader.Host {
             appendDue |= leads() && replica.checkLeases();
         }
         if (!isServing() && trouble() != null) {
-            waited();
+            waited(Math.max(1, Math.max(queries.waitedNanos(), appends.waitedNanos())));
         }
         problems = findProblems(now);
-        contact = new SharedConsensus.Contact(trouble() == null, currentNanos, losses.count());
+        contact = new SharedConsensus.Contact(
+                trouble() == null,
+                currentNanos,
+                losses.count(),
+                isJoined() ? attachment.format() : 0,
+                fold.outdatedInstances());
     }
 
     private long row() {
@@ -168,16 +185,15 @@ final class Participant implements SnapshotLoader.Host {
     }
 
     private boolean mayConfirmReads() {
-        return isJoined() && loop.now() - attachment.confirmedNanos <= CONFIRMATION_NANOS;
+        return isJoined()
+                && loop.now() - attachment.confirmedNanos <= CONFIRMATION_NANOS
+                && !fold.isColdAt(attachment.server.clockMicros());
     }
 
     /** Makes the calls that are due. */
     void work() {
         if (isJoined() && phase instanceof Phase.Joining joining) {
-            phase = new Phase.Serving();
-            presence.inherit(attachment.server.clockMicros(), loop.now());
-            outageDue |= joining.unlogged().waited() && (leads() || presence.isLeaderSilent(loop.now()));
-            replica.resume(fold.quota());
+            serve(joining.unlogged());
         }
         publishStatus();
         if (isJoined()) {
@@ -203,6 +219,19 @@ final class Participant implements SnapshotLoader.Host {
         } else if (queries.isFree() && (failure != null || isQueryDue())) {
             query();
         }
+    }
+
+    private void serve(Unlogged facts) {
+        phase = new Phase.Serving();
+        losses.recovered();
+        presence.inherit(attachment.server.clockMicros(), loop.now());
+        if (leads() || presence.isLeaderSilent(loop.now())) {
+            outageNanos = Math.max(outageNanos, facts.waitedNanos());
+        }
+        replica.resume(fold.quota());
+        publishStatus();
+        served.complete(replica.revision());
+        served = new CompletableFuture<>();
     }
 
     /** An append also returns the rows of others, so a hint waits for it. */
@@ -237,28 +266,41 @@ final class Participant implements SnapshotLoader.Host {
         if (!isJoined()) {
             if (row() >= attachment.head
                     || attachment.blocked) { // a row that is not understood must stop the instance before it writes
-                append(0, 0, List.of(hello().item()));
+                append(0, Batch.FIRST_SEQUENCE, List.of(hello().item()));
             }
             return;
         }
-        if (!outbox.isOpen() && (appendDue || outageDue || leaves || outbox.hasProposals())) {
-            List<Batch.Item> own = new ArrayList<>(presence.dueItems(currentNanos));
-            if (outageDue) {
-                own.add(new Batch.Item(Batch.Type.COMMAND, 0, LogCommand.OUTAGE.entry()));
-                outageDue = false;
-            }
-            if (leads()) {
-                replica.leaseCommands(leaves)
-                        .forEach(command -> own.add(new Batch.Item(Batch.Type.COMMAND, fold.term, command)));
-            }
-            if (leaves) {
-                own.add(Batch.Item.drop(self, 0));
-            }
-            outbox.open(own, now);
+        if (!outbox.isOpen() && (appendDue || outageNanos > 0 || leaves || outbox.hasProposals())) {
+            outbox.open(chores(leaves), now);
+            sentOutageNanos = outageNanos;
+            outageNanos = 0;
         }
         if (outbox.isOpen()) {
-            append(Objects.requireNonNull(fold.instances.get(self)).session(), outbox.sequence(), outbox.items(now));
+            List<Batch.Item> items = outbox.items(now);
+            if (items.isEmpty()) { // the batch may have timed out
+                outageNanos = Math.max(outageNanos, sentOutageNanos);
+            }
+            append(Objects.requireNonNull(fold.instances.get(self)).session(), outbox.sequence(), items);
         }
+    }
+
+    /** An open batch may cross an upgrade. It never crosses a return to format 1, since that loses the own hello. */
+    private List<Batch.Item> chores(boolean leaves) {
+        List<Batch.Item> own = new ArrayList<>(presence.dueItems(currentNanos));
+        if (leads()) { // the time before an outage counts only if it is logged first
+            replica.leaseCommands(leaves || outageNanos > 0)
+                    .forEach(command -> own.add(new Batch.Item(Batch.Type.COMMAND, fold.term, command)));
+        }
+        if (outageNanos > 0) {
+            Bytes outage = attachment.format() == 1
+                    ? LogCommand.OUTAGE.entry()
+                    : LogCommand.STALL.entry(TimeUnit.NANOSECONDS.toMillis(outageNanos));
+            own.add(new Batch.Item(Batch.Type.COMMAND, 0, outage));
+        }
+        if (leaves) {
+            own.add(Batch.Item.drop(self, 0));
+        }
+        return own;
     }
 
     private Batch.Hello hello() {
@@ -269,8 +311,8 @@ final class Participant implements SnapshotLoader.Host {
         } else {
             SnapshotLoader.requireCapacity(replica, "the quota of the store has", fold.quotaWith(limits), 1);
         }
-        return new Batch.Hello(
-                attachment.identity(), phase.unlogged().floor(), firstRaise, limits, replica.memberRecord());
+        boolean raises = attachment.format() == 1 || phase.unlogged().compacts();
+        return new Batch.Hello(attachment.identity(), phase.unlogged().floor(), raises, limits, replica.memberRecord());
     }
 
     private void append(long session, long sequence, List<Batch.Item> items) {
@@ -279,7 +321,7 @@ final class Participant implements SnapshotLoader.Host {
         appendDueNanos = sentNanos - appendDueNanos < 0 ? sentNanos : appendDueNanos;
         var progress = new Batch.Progress(
                 known.row(), fold.index, replica.sumAt(fold.index).orElseThrow(), attachment.server.clockMicros());
-        Bytes data = new Batch(self, session, sequence, progress, items).encode();
+        Bytes data = new Batch(self, session, sequence, progress, items, 0).encode(attachment.format());
         appends.await(log.append(attachment.identity(), known, data, !items.isEmpty()), tail -> {
             long tookNanos = loop.now() - appendDueNanos;
             boolean confirmed = meet(tail.server()) && tail.appended() != 0;
@@ -299,12 +341,14 @@ final class Participant implements SnapshotLoader.Host {
             // A new leader may not have seen the outage. If the leader has kept writing, only this instance was
             // disconnected.
             boolean leaderFailed = fold.term != appendedTerm || presence.isLeaderSilent(loop.now());
-            outageDue |= isServing() && (leads() || (leaderFailed && appends.failure() != null));
+            if (isServing() && (leads() || (leaderFailed && appends.failure() != null))) {
+                outageNanos = Math.max(outageNanos, tookNanos);
+            }
             presence.excuseAll(loop.now());
         }
         appendedTerm = fold.term;
-        appendDue = isServing()
-                && replica.appended(outage || appends.failure() != null ? Math.max(1, tookNanos) : 0, outage, leads());
+        long stalledNanos = outage || appends.failure() != null ? Math.max(1, tookNanos) : 0;
+        appendDue = isServing() && replica.appended(stalledNanos, outage && attachment.format() == 1, leads());
         appendDueNanos = loop.now() + heartbeatNanos();
     }
 
@@ -318,7 +362,9 @@ final class Participant implements SnapshotLoader.Host {
             log.reconnect(); // other connections may lead to another server
             replaced.requireCurrent(answering.identity(), fold.identities);
             LOG.warn(
-                    "the database was restarted, restored or replaced, so the revision is raised and watches end as compacted");
+                    answering.format() == 1
+                            ? "the database was restarted, restored or replaced, so the revision is raised and watches end as compacted"
+                            : "the database was restarted, restored, replaced or upgraded, so the revision jumps");
         }
         presence.excuseAll(loop.now());
         attach(answering);
@@ -419,15 +465,11 @@ final class Participant implements SnapshotLoader.Host {
 
     /** @param lost whether rows are known to be lost; otherwise the last applied row was truncated */
     private void reload(Tail tail, boolean lost) {
-        if (lost && ready.isDone() && phase.unlogged().floor() == 0) {
-            losses.witnessed(
-                    "the database has lost at least " + Math.max(1, row() - tail.head())
-                            + " rows of the log, which this instance had applied up to row " + row() + " and revision "
-                            + replica.revision(),
-                    loop.now());
-        }
         if (lost) {
-            suspend();
+            lose(
+                    replica.revision(),
+                    "at least " + Math.max(1, row() - tail.head())
+                            + " rows of the log, which this instance had applied up to row " + row() + " and");
         }
         presence.forgetAbsent();
         if (presence.differs() && ready.isDone()) {
@@ -446,24 +488,46 @@ final class Participant implements SnapshotLoader.Host {
         replica.abandonProposals();
     }
 
-    private void suspend() {
-        if (row() > 0) {
-            phase = phase.with(new Unlogged(replica.suspend(), phase.unlogged().waited()));
+    private void lose(long revision, String extent) {
+        if (ready.isDone()) {
+            losses.witnessed("the database has lost " + extent + " revision " + revision, loop.now());
+        }
+        suspend(revision);
+    }
+
+    /** An instance that never served is no witness. It only needs the store to pass the revisions that it has had. */
+    private void suspend(long revision) {
+        boolean witness = ready.isDone();
+        if (witness || revision > 1) {
+            phase = phase.with(phase.unlogged().above(witness ? replica.suspend(revision) : revision, witness));
             attachment.helloRow = 0;
         }
     }
 
+    /** Format 1 compacts at each restart, so its snapshots do not show whether they continue the local state. */
     @Override
     public void loading(Server answering, Position position) {
         meet(answering);
-        if (!verifiedIdentity.equals(attachment.identity()) || position.row() <= row()) {
-            suspend(); // nothing shows that the snapshot continues the local state
+        if (attachment.format() == 1 && (!verifiedIdentity.equals(attachment.identity()) || position.row() <= row())) {
+            suspect(replica.revision());
+            suspend(replica.revision());
+        }
+    }
+
+    private void suspect(long revision) {
+        if (ready.isDone()) {
+            losses.suspected(revision, loop.now());
         }
     }
 
     @Override
-    public void loaded(boolean skippedCorrupt) {
+    public void loaded(long formerRevision, boolean skippedCorrupt) {
         phase = new Phase.Joining(phase.unlogged());
+        switch (attachment.format() == 1 ? Replica.Fate.KEPT : replica.fateOf(formerRevision)) {
+            case LOST -> lose(formerRevision, "writes that this instance had applied up to");
+            case UNKNOWN -> suspect(formerRevision);
+            case KEPT -> {}
+        }
         if (skippedCorrupt) {
             keeper.distrustKept();
         }
@@ -478,9 +542,11 @@ final class Participant implements SnapshotLoader.Host {
     private void publishStatus() {
         ConsensusStatus before = status;
         long leader = isServing() && trouble() == null ? fold.leader : 0;
-        boolean changed = leader != before.leaderId() || fold.term != before.term();
+        // A reload passes earlier terms, until the jump of format 2 lifts the term again.
+        long term = isServing() || attachment.format() == 1 ? fold.term : Math.max(fold.term, before.term());
+        boolean changed = leader != before.leaderId() || term != before.term();
         if (changed || fold.index != before.lastIndex()) {
-            status = new ConsensusStatus(self, leader, fold.term, fold.index, fold.index, fold.index);
+            status = new ConsensusStatus(self, leader, term, fold.index, fold.index, fold.index);
         }
         if (changed) {
             listener.leaderChanged(status);

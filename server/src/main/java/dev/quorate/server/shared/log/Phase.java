@@ -10,17 +10,27 @@ package dev.quorate.server.shared.log;
  *    └──────────────────── the last applied row is lost or truncated ──────────────┘
  * </pre>
  *
- * <p>A new identity of the database changes no phase. It only replaces the {@link Attachment}.
+ * <p>A new identity of the database changes no phase. It only replaces the {@link Attachment}. An instance that
+ * discards the history on request goes back to {@code Joining}.
  */
 sealed interface Phase {
     /**
      * The facts that an instance must log when it joins.
      *
      * @param floor a revision that the store must exceed; 0 for none
-     * @param waited whether the instance has waited for the database
+     * @param compacts whether the history must be compacted past the floor
+     * @param waitedNanos the longest time for which the instance has waited for the database
      */
-    record Unlogged(long floor, boolean waited) {
-        static final Unlogged NONE = new Unlogged(0, false);
+    record Unlogged(long floor, boolean compacts, long waitedNanos) {
+        static final Unlogged NONE = new Unlogged(0, false, 0);
+
+        Unlogged above(long revision, boolean compact) {
+            return new Unlogged(Math.max(floor, revision), compacts || compact, waitedNanos);
+        }
+
+        Unlogged waited(long nanos) {
+            return new Unlogged(floor, compacts, Math.max(waitedNanos, nanos));
+        }
     }
 
     Unlogged unlogged();

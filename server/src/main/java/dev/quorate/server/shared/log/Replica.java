@@ -43,8 +43,24 @@ public interface Replica {
     /** Ends all pending writes with an unknown outcome. */
     void abandonProposals();
 
-    /** Ends all watches, and serves nothing until {@link #resume}. Returns the revision that a raise must exceed. */
-    long suspend();
+    /** Whether a revision that this instance has served is part of the database's history. */
+    enum Fate {
+        KEPT,
+        /** It is ahead of the store, or a jump has skipped it. */
+        LOST,
+        /** It is compacted, and a jump has followed it. The compaction ends the watches that have reached it. */
+        UNKNOWN
+    }
+
+    /** Judges a revision by the snapshot that was just installed, in a store of format 2. */
+    Fate fateOf(long revision);
+
+    /**
+     * Ends all watches, and serves nothing until {@link #resume}. Returns the revision that a raise must exceed.
+     *
+     * @param servedRevision the last revision before the loss
+     */
+    long suspend(long servedRevision);
 
     /** Called when the instance has caught up and joined, after its startup and after each reload. */
     void resume(long quotaBytes);
@@ -52,14 +68,18 @@ public interface Replica {
     /** Called ten times per second on the leader. Returns whether the leases need an append now. */
     boolean checkLeases();
 
-    /** Returns the commands on leases for the leader's next batch, which is the last one if it is leaving. */
-    List<Bytes> leaseCommands(boolean leaving);
+    /**
+     * Returns the commands on leases for the leader's next batch.
+     *
+     * @param flush whether to log the elapsed time even if it is short
+     */
+    List<Bytes> leaseCommands(boolean flush);
 
     /**
      * Called when an own append has succeeded. Returns whether the leases need a further one.
      *
      * @param stalledNanos the time in which appends have failed or were overdue; usually 0
-     * @param outage whether that time was long
+     * @param grace whether to give the leases the grace at once, as format 1 does after a long time
      */
-    boolean appended(long stalledNanos, boolean outage, boolean leads);
+    boolean appended(long stalledNanos, boolean grace, boolean leads);
 }

@@ -2,6 +2,7 @@
 package dev.quorate.server.shared.log;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.problem.Problem;
@@ -63,8 +64,8 @@ public final class SharedConsensus implements Consensus {
     }
 
     /** Starts after a wait for the database, in which the leases could not be renewed. */
-    public void startAfterOutage() {
-        participant.waited();
+    public void startAfterOutage(long waitedNanos) {
+        participant.waited(waitedNanos);
         start();
     }
 
@@ -103,6 +104,25 @@ public final class SharedConsensus implements Consensus {
         return participant.left.copy();
     }
 
+    /** Raises the revision and compacts there, which ends all watches. Returns the revision afterwards. */
+    public CompletableFuture<Long> discardHistory() {
+        CompletableFuture<CompletableFuture<Long>> raise = new CompletableFuture<>();
+        // A raise is void if an earlier one has passed this instance's revision, so the instance catches up first.
+        readIndex(new ReadIndexListener() {
+            @Override
+            public void confirmed(long index) {
+                raise.complete(participant.discardHistory());
+            }
+
+            @Override
+            public void failed(DropReason reason) {
+                raise.completeExceptionally(
+                        (reason == DropReason.STOPPED ? EtcdError.STOPPED : EtcdError.TIMEOUT).exception());
+            }
+        });
+        return raise.thenCompose(revision -> revision);
+    }
+
     /** Returns the last row that the fold has taken. Only for the log's thread. */
     public SharedLog.Position position() {
         return participant.fold.position;
@@ -113,8 +133,10 @@ public final class SharedConsensus implements Consensus {
      *
      * @param currentNanos all rows that were durable at this time are applied
      * @param losses how often the database has lost rows that the instance had applied
+     * @param format of the store; 0 while the instance has not joined it
+     * @param outdatedInstances the number of present instances that read only format 1
      */
-    public record Contact(boolean up, long currentNanos, long losses) {}
+    public record Contact(boolean up, long currentNanos, long losses, int format, long outdatedInstances) {}
 
     public Contact contact() {
         return participant.contact();

@@ -189,7 +189,7 @@ final class SnapshotKeeper {
         if (verified.row() < written.row()) {
             lane.await(log.part(id, partsUpTo(verified)), stored -> verified = verified.next(stored));
         } else if (verified.equals(written)) {
-            Bytes manifest = new Manifest(logBytes, sizeBytes, written.link()).encode();
+            Bytes manifest = new Manifest(logBytes, sizeBytes, written.link()).encode(fold.format());
             lane.await(
                     log.publish(identity, new StoredSnapshot(id, position, partsUpTo(written), manifest)), this::ended);
         } else {

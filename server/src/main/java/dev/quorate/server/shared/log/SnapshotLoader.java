@@ -28,7 +28,8 @@ final class SnapshotLoader {
         /** Called before the download of the state at a position. May throw a {@link SharedLogException}. */
         void loading(Server server, Position position);
 
-        void loaded(boolean skippedCorrupt);
+        /** @param formerRevision of the state that the snapshot has replaced */
+        void loaded(long formerRevision, boolean skippedCorrupt);
     }
 
     private final SharedLog log;
@@ -124,6 +125,7 @@ final class SnapshotLoader {
     }
 
     private void install(InputStream content) {
+        long formerRevision = replica.revision();
         try (content) {
             fold.restore(Fields.readPrefix(content));
             replica.install(fold.index, fold.term, content);
@@ -135,6 +137,6 @@ final class SnapshotLoader {
             LOG.warn("skipped a corrupt snapshot in the database, and applies the log from an earlier state");
         }
         LOG.atInfo().addKeyValue("row", fold.position.row()).log("loaded the store from the database");
-        host.loaded(skipped);
+        host.loaded(formerRevision, skipped);
     }
 }

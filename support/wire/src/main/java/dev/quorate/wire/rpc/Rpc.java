@@ -6,6 +6,7 @@ import dev.quorate.api.rpc.KvMethods;
 import dev.quorate.api.rpc.MaintenanceMethods;
 import dev.quorate.api.rpc.Method;
 import dev.quorate.wire.etcdserverpb.RpcProto;
+import dev.quorate.wire.quoratepb.QuorateProto;
 import dev.quorate.wire.v3electionpb.V3ElectionProto;
 import dev.quorate.wire.v3lockpb.V3LockProto;
 import java.util.stream.Stream;
@@ -36,7 +37,11 @@ public sealed interface Rpc permits UnaryRpc, ServerStreamRpc, StreamRpc {
      */
     default MethodDescriptor descriptor() {
         String fullName = name().replace('/', '.');
-        return Stream.of(RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor())
+        return Stream.of(
+                        RpcProto.getDescriptor(),
+                        V3LockProto.getDescriptor(),
+                        V3ElectionProto.getDescriptor(),
+                        QuorateProto.getDescriptor())
                 .flatMap(file -> file.getServices().stream())
                 .flatMap(service -> service.getMethods().stream())
                 .filter(declared -> declared.getFullName().equals(fullName))
