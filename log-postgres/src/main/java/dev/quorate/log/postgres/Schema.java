@@ -11,7 +11,6 @@ import java.util.Objects;
 
 /** The schema of one store. In all SQL, {@code "quorate"} stands for its name. */
 final class Schema {
-    private static final int NEW_FORMAT = 1;
     private static final int TABLES = 5;
 
     /** Reads only the catalog, which needs no privilege. */
@@ -59,7 +58,7 @@ final class Schema {
     void prepare(Session session) throws SQLException {
         if (!exists(session)) {
             try {
-                session.execute(qualify(NEW_FORMAT == 1 ? script("schema.sql") : creation()));
+                session.execute(qualify(creation()));
             } catch (SQLException e) {
                 // Above READ COMMITTED, the script does not see a store that was created while it waited for its lock.
                 if (!String.valueOf(e.getSQLState()).matches("42P0[67]|23505") || !exists(session)) {
