@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #connect} complete at once. A simulation calls the statements itself, each of which is atomic.
  */
 public final class FakeDatabase implements LogDatabase {
-    private static final int NEW_FORMAT = 1;
+    private static final int NEW_FORMAT = 2;
     private static final int MAX_ROWS = 64;
     private static final int MAX_BYTES = 4 << 20;
 

@@ -3,13 +3,12 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Auth;
-import dev.quorate.api.inbound.WatchStream;
+import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.model.AuthUserAddRequest;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
-import dev.quorate.api.model.Event;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.PutRequest;
@@ -17,32 +16,39 @@ import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.TxnRequest;
-import dev.quorate.api.model.WatchCreateRequest;
-import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.server.simulation.SharedHistory.State;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Clients that write, read and watch keys. A response must be right for its revision, and continue all that any client
  * had seen before the request, except what the database has lost. So the revisions are a linearization.
  */
 final class SharedClients {
-    private static final KeyRange ALL = KeyRange.prefix(Bytes.utf8("k"));
+    static final KeyRange ALL = KeyRange.prefix(Bytes.utf8("k"));
+
+    boolean compacts = true;
+    boolean changesUsers = true;
 
     private final SharedSimulation world;
-    private final List<Watcher> watchers = List.of(new Watcher(), new Watcher(), new Watcher(), new Watcher());
+    private final List<SharedWatcher> watchers;
+    private final List<SharedWatcher> followers = new ArrayList<>();
     private final TreeMap<Long, State> observed = new TreeMap<>();
     private long highest; // of all observed revisions, also lost ones
+    private long highestTerm;
     private long highestAuth;
+    private int authLosses; // before that auth revision was requested
     private long written;
 
     SharedClients(SharedSimulation world) {
         this.world = world;
+        watchers =
+                Stream.generate(() -> new SharedWatcher(world, null)).limit(4).toList();
     }
 
     /** What was known when a linearizable request began. */
@@ -50,6 +56,8 @@ final class SharedClients {
         final long nanos = world.nanos();
         final long revision = highest;
         final int losses = world.database.losses;
+        final long term = world.database.primary.tables().format == 2 ? highestTerm : 0;
+        final int lossesInFormat1 = world.database.lossesInFormat1;
         final State kept = lastKept();
         final SharedInstance instance;
         final boolean trustedDeposed;
@@ -85,7 +93,14 @@ final class SharedClients {
                         instance,
                         state,
                         revision);
+                world.require(
+                        header.raftTerm() >= term || lossesInFormat1 != world.database.lossesInFormat1,
+                        "terms rise, also after a loss",
+                        instance,
+                        header,
+                        term);
             }
+            highestTerm = Math.max(highestTerm, header.raftTerm());
             return observe(state);
         }
     }
@@ -97,7 +112,7 @@ final class SharedClients {
         return observed.isEmpty() ? world.history.empty : observed.lastEntry().getValue();
     }
 
-    private State observe(State state) {
+    State observe(State state) {
         observed.put(state.revision, state);
         highest = Math.max(highest, state.revision);
         return state;
@@ -108,14 +123,13 @@ final class SharedClients {
         observed.clear();
         highest = 0;
         highestAuth = 0;
-        for (Watcher watcher : watchers) {
-            watcher.close();
-            watcher.seen = null;
-        }
+        highestTerm = 0;
+        world.history.forgetAuthRevisions();
+        watchers.forEach(SharedWatcher::forget);
     }
 
     void ask(SharedInstance instance) {
-        switch (world.dice(16)) {
+        switch (world.dice(18)) {
             case 0, 1, 2 -> {
                 var unused = put(instance, world.leases.someId());
             }
@@ -125,16 +139,75 @@ final class SharedClients {
             case 9 -> checkAuthRevision(instance);
             case 10 -> {
                 instance.proposeChore();
-                if (world.dice(3) == 0) {
-                    instance.ask(
-                            instance.services()
-                                    .kv()
-                                    .compact(new CompactionRequest(instance.state.revision - world.dice(30), false)),
-                            done -> {});
+                if (compacts && world.dice(3) == 0) {
+                    compact(instance, nearby(instance));
                 }
             }
+            case 11 -> readEarlier(instance, nearby(instance));
+            case 12 -> world.oneOf(followers.isEmpty() ? watchers : followers).advance(instance);
             default -> world.oneOf(watchers).advance(instance);
         }
+    }
+
+    /** Returns a recent revision, or one at either end of a recent gap. */
+    private long nearby(SharedInstance instance) {
+        State state = instance.state;
+        for (int steps = world.dice(30); steps > 0; steps--) {
+            state = state.at(state.revision - 1);
+        }
+        return Math.max(1, state.revision + world.dice(4) - 1);
+    }
+
+    private void compact(SharedInstance instance, long revision) {
+        instance.ask(
+                instance.services().kv().compact(new CompactionRequest(revision, false)),
+                done -> requireExisting(instance, done.header(), revision));
+    }
+
+    private State requireExisting(SharedInstance instance, ResponseHeader header, long revision) {
+        State state = instance.stateAt(header.revision()).at(revision);
+        world.require(state.revision == revision, "a skipped revision counts as compacted", instance, revision);
+        return state;
+    }
+
+    /** With a put in the same transaction, instances diverge unless they all reject the same revisions. */
+    private void readEarlier(SharedInstance instance, long revision) {
+        RangeRequest range = RangeRequest.builder(ALL).revision(revision).build();
+        world.tally.countIf(
+                SharedEvent.READ_OF_SKIPPED,
+                revision > instance.compactRevision()
+                        && revision < instance.state.revision
+                        && instance.state.at(revision).revision != revision);
+        Kv kv = instance.services().kv();
+        if (world.dice(2) == 0) {
+            instance.ask(
+                    kv.txn(new TxnRequest(List.of(), List.of(range, newPut()), List.of())),
+                    done -> requireExisting(instance, done.header(), revision));
+        } else {
+            instance.ask(kv.range(range), done -> {
+                State state = requireExisting(instance, done.header(), revision);
+                world.require(
+                        done.kvs().equals(List.copyOf(state.keys.values())),
+                        "a read returns the content of its revision",
+                        instance,
+                        state);
+            });
+        }
+    }
+
+    CompletableFuture<?> discardHistory(SharedInstance instance) {
+        world.database.mayRaise = true;
+        Request request = new Request(instance);
+        var response = instance.services().maintenance().discardHistory();
+        instance.ask(
+                response,
+                done -> world.require(
+                        Math.min(done.header().revision(), instance.compactRevision()) > request.revision + 1,
+                        "the operator's command compacts all that was seen before",
+                        instance,
+                        done,
+                        request.revision));
+        return response;
     }
 
     private PutRequest newPut() {
@@ -203,18 +276,23 @@ final class SharedClients {
                 });
     }
 
-    /** A signed token is valid unless its auth revision is below the store's, so that must never go back. */
+    /** Only a loss in format 2 may lower the auth revision, because a jump keeps the logins. */
     private void checkAuthRevision(SharedInstance instance) {
         Auth auth = instance.services().auth();
-        if (!instance.writesWrongly && world.dice(2) == 0) {
+        if (changesUsers && !instance.writesWrongly && world.dice(2) == 0) {
             instance.ask(
                     world.dice(2) == 0 ? auth.userAdd(AuthUserAddRequest.withoutPassword("u")) : auth.userDelete("u"),
                     done -> {});
         }
         Request request = new Request(instance);
+        if (authLosses != request.losses && world.database.hadFormat2) {
+            authLosses = request.losses;
+            highestAuth = 0;
+        }
         long least = highestAuth;
         instance.ask(auth.status(), status -> {
-            if (!world.excused.contains(ProblemCode.DATABASE_DIFFERS)) {
+            boolean mayFall = world.database.hadFormat2 && authLosses != world.database.losses;
+            if (!mayFall && request.losses >= authLosses && !world.excused.contains(ProblemCode.DATABASE_DIFFERS)) {
                 world.require(
                         status.authRevision() >= least || request.mayBeStale(),
                         "the auth revision never goes back",
@@ -229,85 +307,21 @@ final class SharedClients {
     /** Returns whether all watchers have the keys of an instance. */
     boolean watchersReach(SharedInstance instance) {
         watchers.forEach(watcher -> watcher.advance(instance));
-        return watchers.stream().allMatch(watcher -> instance.state.equals(watcher.seen));
+        return watchers.stream().allMatch(watcher -> watcher.has(instance.state));
     }
 
-    /** Keeps a copy of the keys: it lists them, watches on changing instances, and lists again after a compaction. */
-    private final class Watcher {
-        @Nullable
-        State seen;
+    /** Adds a client that has listed a state, and never lists again. No client compacts until the episode ends. */
+    SharedWatcher follow(State listed) {
+        compacts = false;
+        SharedWatcher watcher = new SharedWatcher(world, listed);
+        followers.add(watcher);
+        return watcher;
+    }
 
-        private @Nullable SharedInstance host;
-        private @Nullable WatchStream stream;
-
-        void close() {
-            if (stream != null) {
-                stream.close();
-            }
-            stream = null;
-        }
-
-        void advance(SharedInstance offered) {
-            if (seen == null) {
-                read(offered, world.dice(4) == 0, listed -> seen = seen == null ? listed : seen);
-            } else if (stream == null || host == null) {
-                host = offered;
-                stream = offered.services().watches().open(() -> {});
-                stream.create(WatchCreateRequest.of(ALL).from(seen.revision + 1));
-            } else if (host.isDead() || world.dice(20) == 0) {
-                close();
-            } else if (host.serves()) {
-                poll(host, stream);
-            }
-        }
-
-        private void poll(SharedInstance on, WatchStream open) {
-            open.requestProgress();
-            for (WatchResponse response = open.poll(); response != null && seen != null; response = open.poll()) {
-                if (response.canceled()) {
-                    world.require(
-                            response.compactRevision() > seen.revision + 1 || !world.promised,
-                            "a watch ends only as compacted",
-                            response,
-                            seen);
-                    world.tally.countIf(SharedEvent.WATCH_OF_LOST_WRITE, !world.database.keeps(seen.position));
-                    seen = null;
-                    close();
-                } else if (!response.created() && world.promised) {
-                    seen = take(on, response, seen);
-                }
-            }
-        }
-
-        private State take(SharedInstance on, WatchResponse response, State before) {
-            List<Event> events = response.events();
-            State state = before;
-            for (int next = 0; next < events.size(); ) {
-                State after = on.stateAt(events.get(next).kv().modRevision());
-                world.require(
-                        state.equals(after.parent) && !after.changes.isEmpty(),
-                        "a watch continues what its client has seen",
-                        on,
-                        state,
-                        after);
-                for (KeyValue change : after.changes) {
-                    KeyValue got = events.get(next++).kv();
-                    world.require(
-                            got.key().equals(change.key()) && got.value().equals(change.value()),
-                            "a watcher receives each event once, in order",
-                            got,
-                            change);
-                    world.tally.count(SharedEvent.WATCH_EVENT);
-                }
-                state = observe(after);
-            }
-            world.require(
-                    !events.isEmpty() || response.header().revision() <= before.revision,
-                    "a progress notification skips no event and no raise",
-                    on,
-                    response,
-                    before);
-            return state;
-        }
+    void endEpisode() {
+        followers.forEach(SharedWatcher::forget);
+        followers.clear();
+        compacts = true;
+        changesUsers = true;
     }
 }

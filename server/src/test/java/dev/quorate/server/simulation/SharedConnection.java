@@ -8,6 +8,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.spi.FakeDatabase;
 import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLogException;
+import dev.quorate.server.shared.log.Fields;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -38,6 +39,8 @@ final class SharedConnection implements SharedLog {
 
     long cutOffUntil;
     boolean mayHaveSeenLoss;
+    /** The time that each append needs to reach the server, beside the usual latency. */
+    long appendDelayNanos;
     /** When the last append that has succeeded was sent. */
     long confirmedNanos;
     /** The number of calls that could have changed the tables. */
@@ -101,7 +104,8 @@ final class SharedConnection implements SharedLog {
             if (late) {
                 fail(latency(), SharedDatabase.AWAY);
             }
-            world.after(late ? world.dice(1 << (5 + world.dice(11))) * MILLI : latency(), () -> {
+            long delay = late ? world.dice(1 << (5 + world.dice(11))) * MILLI : latency();
+            world.after(delay + (lane == Lane.APPENDS ? appendDelayNanos : 0), () -> {
                 mayHaveSeenLoss |= database.deposed != null;
                 try {
                     server.checked(SharedDatabase.STORE_ID, () -> true);
@@ -183,7 +187,8 @@ final class SharedConnection implements SharedLog {
             }
             Position row = SharedDatabase.last(server.tables());
             world.history.inserted(parent, row);
-            world.after(latency(), () -> {
+            requireFormat(server, data);
+            world.after(Math.max(0, database.stalledUntil - world.nanos()) + latency(), () -> {
                 if (mark(call, identity, row)) {
                     try {
                         call.reply(server.tail(known, row.row()), () -> {
@@ -201,10 +206,16 @@ final class SharedConnection implements SharedLog {
         });
     }
 
+    private void requireFormat(FakeDatabase server, Bytes data) {
+        world.require(
+                new Fields(data).number() == server.tables().format,
+                "rows and snapshots have the format of their store");
+    }
+
     /** The second step of an append. Returns false if the call fails. */
     private boolean mark(Call<Tail> call, String identity, Position row) {
         FakeDatabase server = call.server;
-        if (!server.server().identity().equals(identity) || !server.tables().has(row) || strikes()) {
+        if (!database.stillRuns(server, identity) || !server.tables().has(row) || strikes()) {
             call.fail(latency(), SharedDatabase.AWAY);
         } else if (!lacksStandby(server)) {
             server.markDurable(row.row());
@@ -282,6 +293,9 @@ final class SharedConnection implements SharedLog {
             world.require(
                     !published || !server.part(snapshot.id(), 0).equals(Bytes.utf8("noise")),
                     "only an intact snapshot is published");
+            if (published) {
+                requireFormat(server, snapshot.manifest());
+            }
             return published;
         });
     }

@@ -5,14 +5,10 @@ import static dev.quorate.server.simulation.SharedSimulation.MILLI;
 import static dev.quorate.server.simulation.SharedSimulation.SECOND;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.inbound.Auth;
-import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.model.AlarmType;
-import dev.quorate.api.model.AuthUserAddRequest;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.PutRequest;
-import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.problem.ProblemCode;
@@ -26,7 +22,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -34,7 +29,7 @@ import java.util.stream.Stream;
  * What happens in a {@link SharedSimulation}. An episode has faults of some kind, under the load of clients. Then the
  * faults end, an operator follows the remedies, and all must work again.
  */
-final class SharedEpisodes {
+final class SharedEpisodes extends SharedScript {
     /** The kinds of episodes. */
     enum Episode {
         TURMOIL,
@@ -59,22 +54,50 @@ final class SharedEpisodes {
         DAMAGED_ROW,
         DAMAGED_SNAPSHOT,
         WRONG_WRITE,
-        LOGIN
+        SIMPLE_TOKENS,
+        JWTS,
+        LOST_LOGIN(2),
+        RESTARTS(2),
+        ROLLOUT(2),
+        COLD_STARTS(2),
+        SLOW_HELLO(2),
+        UPGRADE(1),
+        EARLIER_DUMP(1),
+        RETURN_AFTER_A_STOP(2),
+        RETURN_TO_A_FROZEN_INSTANCE(2),
+        DISCARDED_HISTORY(2),
+        LATE_WITNESSES(2),
+        TRUNCATED_WITNESS(2),
+        TRUNCATION_ACROSS_A_RESTART(2),
+        SHORT_STALLS(2),
+        REPEATED_COLD_STARTS(2),
+        SPENT_GRACE(2);
+
+        /** The format with which it begins; 0 for either. */
+        final int format;
+
+        Episode() {
+            this(0);
+        }
+
+        Episode(int format) {
+            this.format = format;
+        }
     }
 
     private static final long DAY_MICROS = 86_400_000_000L;
 
-    final SharedSimulation world;
-    private final SharedDatabase database;
-    private final Tables beforeCreation;
-    private final int size;
-    private int pauseMillis; // between requests; 0 for no load
+    private final SharedRestarts restarts = new SharedRestarts(world);
+    private final SharedRestores restores = new SharedRestores(world);
+    private final SharedStalls stalls = new SharedStalls(world);
+    private final SharedLogins logins = new SharedLogins(world);
 
     SharedEpisodes(long seed) {
-        world = new SharedSimulation(seed);
-        database = world.database;
-        beforeCreation = database.primary.backup();
-        size = 2 + world.dice(3);
+        this(seed, seed % 3 == 0 ? 1 : 2);
+    }
+
+    SharedEpisodes(long seed, int format) {
+        super(new SharedSimulation(seed, format));
         load();
         replenish();
         awaitService();
@@ -93,7 +116,10 @@ final class SharedEpisodes {
     void play(Episode episode) {
         world.episode = episode.name();
         database.hints = world.dice(4) > 0;
-        pauseMillis = 40 << world.dice(3);
+        world.pauseMillis = 40 << world.dice(3);
+        if (episode.format != 0) {
+            useFormat(episode.format);
+        }
         passUpTo(4);
         switch (episode) {
             case TURMOIL -> turmoil(false);
@@ -118,14 +144,31 @@ final class SharedEpisodes {
             case DAMAGED_ROW -> damageRow();
             case DAMAGED_SNAPSHOT -> damageSnapshot();
             case WRONG_WRITE -> writeWrongly();
-            case LOGIN -> logIn();
+            case SIMPLE_TOKENS -> logins.restart(false);
+            case JWTS -> logins.restart(true);
+            case LOST_LOGIN -> logins.lose();
+            case RESTARTS -> restarts.restartDatabase();
+            case ROLLOUT -> restarts.rollOut();
+            case COLD_STARTS -> restarts.startCold();
+            case SLOW_HELLO -> restarts.delayHello();
+            case UPGRADE -> restarts.upgrade();
+            case EARLIER_DUMP -> restores.restoreEarlierFormat();
+            case RETURN_AFTER_A_STOP -> restores.returnAfterStop();
+            case RETURN_TO_A_FROZEN_INSTANCE -> restores.returnToFrozenInstance();
+            case DISCARDED_HISTORY -> restores.discardHistory();
+            case LATE_WITNESSES -> restores.wakeWitnessesLate();
+            case TRUNCATED_WITNESS -> restores.truncateWitness();
+            case TRUNCATION_ACROSS_A_RESTART -> restarts.truncateSleeper();
+            case SHORT_STALLS -> stalls.repeat(false);
+            case REPEATED_COLD_STARTS -> stalls.repeat(true);
+            case SPENT_GRACE -> stalls.spendGrace();
         }
         settle();
     }
 
     private void load() {
         List<SharedInstance> serving = world.serving();
-        if (pauseMillis > 0 && !serving.isEmpty()) {
+        if (world.pauseMillis > 0 && !serving.isEmpty()) {
             if (world.dice(5) == 0) {
                 world.leases.ask(world.oneOf(serving));
             } else {
@@ -133,58 +176,10 @@ final class SharedEpisodes {
             }
         }
         world.after(
-                pauseMillis == 0 ? SECOND / 2 : world.dice(world.dice(2) == 0 ? 4 : 2 * pauseMillis) * MILLI,
+                world.pauseMillis == 0
+                        ? SECOND / 2
+                        : world.dice(world.dice(2) == 0 ? 4 : 2 * world.pauseMillis) * MILLI,
                 this::load);
-    }
-
-    private void passUpTo(int seconds) {
-        world.pass(world.dice(1000 * seconds) * MILLI);
-    }
-
-    private SharedInstance any() {
-        return world.oneOf(world.instances);
-    }
-
-    private Tables tables() {
-        return database.primary.tables();
-    }
-
-    private boolean all(Predicate<SharedInstance> condition) {
-        return world.instances.stream().allMatch(condition);
-    }
-
-    private CompletableFuture<PutResponse> put(SharedInstance instance) {
-        return world.clients.put(instance, 0);
-    }
-
-    private void replenish() {
-        while (world.instances.size() < size) {
-            world.start();
-        }
-    }
-
-    private void replaceAll() {
-        List.copyOf(world.instances).forEach(SharedInstance::kill);
-        replenish();
-    }
-
-    private void awaitService() {
-        long since = world.nanos();
-        world.await(
-                40,
-                "all instances serve after the faults",
-                () -> all(one -> one.serves()
-                        && one.connection.confirmedNanos >= since
-                        && one.log.status().leaderId() != 0));
-    }
-
-    private void awaitSnapshots(int count) {
-        long wanted = world.tally.of(SharedEvent.SNAPSHOT) + count;
-        world.await(180, "snapshots are written", () -> world.tally.of(SharedEvent.SNAPSHOT) >= wanted);
-    }
-
-    private void awaitReport(ProblemCode code) {
-        world.await(20, "each instance reports " + code.text(), () -> all(one -> one.reports(code)));
     }
 
     private void settle() {
@@ -194,7 +189,7 @@ final class SharedEpisodes {
         world.pass(3 * SECOND);
         replenish();
         awaitService();
-        pauseMillis = 0;
+        world.pauseMillis = 0;
         world.pass(35 * SECOND); // for the latest statements
         world.await(
                 2 * SharedLeases.TTL_MAX,
@@ -235,6 +230,8 @@ final class SharedEpisodes {
                         == 1,
                 "one instance does the chores");
         world.excused.clear();
+        world.clients.endEpisode();
+        database.mayRaise = tables().format == 1;
     }
 
     private void disturbInstance() {
@@ -266,6 +263,7 @@ final class SharedEpisodes {
                 case 4 -> database.primary.failWith(SharedDatabase.AWAY);
                 case 5 -> database.readOnly = true;
                 case 6 -> database.standby = database.primary.backup();
+                case 7 -> administer();
                 case 11, 12 -> backups.add(database.primary.backup());
                 case 13 -> database.restore(world.oneOf(backups));
                 case 14, 15 -> {
@@ -279,6 +277,14 @@ final class SharedEpisodes {
             if (world.dice(4) > 0) {
                 database.heal();
             }
+        }
+    }
+
+    private void administer() {
+        if (world.dice(3) == 0) {
+            database.upgrade();
+        } else if (world.dice(3) == 0 && !world.serving().isEmpty()) {
+            var unused = world.clients.discardHistory(world.oneOf(world.serving()));
         }
     }
 
@@ -360,9 +366,7 @@ final class SharedEpisodes {
         passUpTo(1);
         Tables backup = database.primary.backup();
         passUpTo(8);
-        List.copyOf(world.instances).stream()
-                .filter(one -> !one.equals(lagging))
-                .forEach(SharedInstance::kill);
+        killAllBut(lagging);
         database.restore(backup);
         database.readOnly = true;
         lagging.freeze(0);
@@ -370,12 +374,13 @@ final class SharedEpisodes {
     }
 
     private void restoreWithoutWitness() {
-        Tables backup = world.dice(3) == 0 ? beforeCreation : database.primary.backup();
+        Tables backup = world.dice(3) == 0 ? SharedDatabase.empty(tables().format) : database.primary.backup();
         for (int round = 0; round < 2; round++) {
             world.get(put(any()));
             passUpTo(8);
+            killAll();
             database.restore(backup);
-            replaceAll();
+            replenish();
             awaitService();
         }
     }
@@ -389,7 +394,7 @@ final class SharedEpisodes {
 
     /** Leases neither end together after an outage, nor get their whole TTL again. */
     private void outages() {
-        pauseMillis = 500;
+        world.pauseMillis = 500;
         SharedLeases.Held hour = world.leases.grant(any(), 3600);
         world.pass(30 * SECOND);
         SharedLeases.Held brief = world.leases.grant(any(), 25);
@@ -420,7 +425,7 @@ final class SharedEpisodes {
 
     /** No instance lives for a minute, and yet a longer lease ends and the tables stay small. */
     private void shortLives() {
-        pauseMillis = 300;
+        world.pauseMillis = 300;
         SharedLeases.Held lease = world.leases.grant(any(), 70);
         long row = tables().rows.lastKey();
         long end = world.nanos() + 400 * SECOND;
@@ -430,7 +435,7 @@ final class SharedEpisodes {
             world.pass(15 * SECOND);
             passUpTo(20);
             world.require(tables().parts.size() <= 4, "few snapshots are stored");
-            world.require(any().member.membership().members().size() <= 4 * size, "silent instances are dropped");
+            world.require(any().member.membership().members().size() <= 4 * world.size, "silent instances are dropped");
             if (world.dice(2) == 0) {
                 world.serving().forEach(SharedInstance::stop);
                 world.pass(SECOND);
@@ -445,7 +450,7 @@ final class SharedEpisodes {
         SharedInstance limiting = world.start(100_000, 0);
         awaitService();
         limiting.stop();
-        pauseMillis = 0;
+        world.pauseMillis = 0;
         world.pass(4 * SECOND);
         IntPredicate rejects = key -> world.fails(any().services()
                 .kv()
@@ -506,7 +511,7 @@ final class SharedEpisodes {
         database.heal();
         awaitService();
         world.require(
-                world.get(put(witness)).header().revision() > lost + 1000,
+                world.get(put(witness)).header().revision() > lost + (tables().format == 1 ? 1000 : 2),
                 "a witness raises the revision above its own");
         database.clockOffsetMicros += wrongClock ? 1000 * DAY_MICROS : 0;
     }
@@ -524,7 +529,7 @@ final class SharedEpisodes {
         watch.close();
     }
 
-    /** The only witnesses of a loss have applied the lost rows, but have not joined yet. */
+    /** The only instances have applied the lost rows, but have not served yet. */
     private void startAcrossLoss() {
         world.promised = false;
         Tables backup = database.primary.backup();
@@ -533,33 +538,41 @@ final class SharedEpisodes {
         database.readOnly = true;
         replaceAll();
         world.await(10, "an instance loads the store", () -> all(one -> one.state.revision >= lost));
+        long raises = raises();
+        if (world.dice(2) == 0) {
+            database.primary.restart();
+        }
         database.rewind(backup);
         database.heal();
         awaitService();
-        world.require(all(one -> one.state.revision > lost), "a witness raises the revision above its own");
+        if (tables().format == 1) {
+            world.require(all(one -> one.state.revision > lost), "a witness raises the revision above its own");
+        } else {
+            world.require(raises() == raises, "an instance that never served is no witness");
+            restarts.requireWatchable();
+        }
     }
 
     /** An instance sleeps until its rows are truncated. That is no loss, and nobody waits for it. */
     private void freezeLong() {
         SharedInstance sleeper = any();
+        long losses = sleeper.log.contact().losses();
         sleeper.proposeChore();
         sleeper.freeze(1000 * SECOND);
-        long raises = world.tally.of(SharedEvent.RAISE);
+        long skips = raises() + jumps();
         CompletableFuture<?> write = put(world.oneOf(world.serving()));
         world.await(1, "no request waits for a takeover", write::isDone);
         world.get(write);
-        long row = tables().rows.lastKey();
-        world.await(
-                300,
-                "a frozen instance does not keep the log",
-                () -> tables().rows.firstKey() > row);
+        awaitTruncation(tables().rows.lastKey());
         sleeper.freeze(0);
         awaitService();
-        world.require(world.tally.of(SharedEvent.RAISE) == raises, "a truncation causes no raise");
+        world.require(raises() + jumps() == skips, "a truncation causes no raise and no jump");
+        world.pass(SECOND);
+        world.require(sleeper.log.contact().losses() == losses, "a truncation is no loss", sleeper);
     }
 
     private void runClone() {
-        pauseMillis = 300;
+        world.pauseMillis = 300;
         SharedInstance original = any();
         SharedInstance copy = world.start();
         copy.connection.clone = database.primary.copy();
@@ -567,7 +580,7 @@ final class SharedEpisodes {
                 45,
                 "a clone drops the instances of the original",
                 () -> copy.serves() && copy.member.membership().members().size() == 1);
-        world.require(copy.state.revision > original.state.revision, "a clone begins with a raise");
+        world.require(copy.state.revision > original.state.revision, "a clone begins with a higher revision");
         copy.kill();
     }
 
@@ -590,12 +603,12 @@ final class SharedEpisodes {
     /** A row that no instance has applied is changed, missing, or of a newer format. */
     private void damageRow() {
         world.excused.add(ProblemCode.DATABASE_UNUSABLE);
-        List.copyOf(world.instances).forEach(SharedInstance::kill);
+        killAll();
         world.pass(SECOND);
         Tables backup = database.primary.backup();
         Row last = tables().rows.lastEntry().getValue();
         int kind = world.dice(3);
-        Bytes data = kind == 0 ? Fields.of(2).toBytes() : last.data();
+        Bytes data = kind == 0 ? FakeDatabase.stored(Fields.of(3).toBytes(), database.primary.server()) : last.data();
         Position position = last.position().next(kind == 1 ? Bytes.utf8("other data") : data);
         position = kind == 2 ? position.next(data) : position;
         tables().rows.put(position.row(), new Row(position, data));
@@ -642,25 +655,5 @@ final class SharedEpisodes {
                 world.fails(any().services().auth().roleGet(WrongWrite.WRONG)),
                 "the data that the operator has chosen stays");
         world.get(any().services().auth().roleDelete(WrongWrite.RIGHT));
-    }
-
-    private void logIn() {
-        Auth auth = any().services().auth();
-        world.get(auth.userAdd(AuthUserAddRequest.of("root", "password")));
-        world.get(auth.userGrantRole("root", "root"));
-        world.get(auth.enable());
-        world.pass(2 * SECOND); // as in etcd, a member ignores tokens until it has applied that
-        String token = world.get(auth.authenticate("root", "password")).token();
-        world.get(any().services().as(Caller.client(token, "", "client")).kv().range(RangeRequest.of(KvClients.ALL)));
-        String secret = token.substring(0, token.indexOf('.'));
-        world.require(
-                tables().rows.values().stream()
-                        .noneMatch(row -> SharedConnection.text(row.data()).contains(secret)),
-                "the tables hold no token that works");
-        SharedLeases.Held lease = world.leases.grant(any(), 3);
-        database.primary.restart();
-        world.await(15, "each lease ends", lease::hasEnded);
-        world.get(auth.disable());
-        world.get(auth.userDelete("root"));
     }
 }

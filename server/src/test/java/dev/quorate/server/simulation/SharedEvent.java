@@ -17,11 +17,14 @@ enum SharedEvent {
     WRITE,
     READ,
     READ_OF_DEPOSED,
+    READ_OF_SKIPPED,
     WATCH_EVENT,
+    WATCH_ACROSS_A_JUMP,
     WATCH_OF_LOST_WRITE,
     RENEWAL,
     EXPIRY,
     LOCK,
+    JUMP,
     RAISE,
     REPORTED_LOSS
 }

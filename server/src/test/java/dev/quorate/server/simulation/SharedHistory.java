@@ -3,6 +3,7 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.raft.spi.SharedLog.Position;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,17 +18,20 @@ final class SharedHistory {
     static final class State {
         final @Nullable State parent;
         final long revision;
-        /** A deletion has the version 0. A raise has no changes. */
+        /** A deletion has the version 0. A jump or a raise has no changes. */
         final List<KeyValue> changes;
+        /** Whether it has skipped revisions, and compacted none. */
+        final boolean jump;
 
         final Map<Bytes, KeyValue> keys = new TreeMap<>();
         /** The row that led to this state, or a later one of the same history. */
         final Position position;
 
-        State(@Nullable State parent, long revision, List<KeyValue> changes, Position position) {
+        State(@Nullable State parent, long revision, List<KeyValue> changes, boolean jump, Position position) {
             this.parent = parent;
             this.revision = revision;
             this.changes = changes;
+            this.jump = jump;
             this.position = position;
             if (parent != null) {
                 keys.putAll(parent.keys);
@@ -48,13 +52,33 @@ final class SharedHistory {
             return at(earlier.revision).equals(earlier);
         }
 
+        /** Returns whether at most jumps have followed an earlier state. */
+        boolean onlyJumpedSince(State earlier) {
+            return equals(earlier) || (jump && parent != null && parent.onlyJumpedSince(earlier));
+        }
+
+        /** Returns whether a jump or a raise has followed a revision. */
+        boolean skippedAfter(long earlier) {
+            for (State state = this; state != null && state.revision > earlier; state = state.parent) {
+                if (state.changes.isEmpty()) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
         @Override
         public String toString() {
             return "revision " + revision + " by row " + position.row();
         }
     }
 
-    final State empty = new State(null, 1, List.of(), Position.ORIGIN);
+    private record AuthChange(State state, long index) {}
+
+    /** Rows with the same stamp can each add a few revisions. */
+    private static final long LEAD_MAX = 100;
+
+    final State empty = new State(null, 1, List.of(), false, Position.ORIGIN);
 
     private final SharedSimulation world;
     // The iteration order of these maps must not matter.
@@ -62,6 +86,7 @@ final class SharedHistory {
     private final Map<Position, State> byPosition = new HashMap<>();
     private final Map<Long, List<State>> byRevision = new HashMap<>();
     private final Map<Bytes, State> byValue = new HashMap<>();
+    private final Map<Long, AuthChange> byAuthRevision = new HashMap<>();
 
     SharedHistory(SharedSimulation world) {
         this.world = world;
@@ -84,19 +109,21 @@ final class SharedHistory {
     }
 
     /** Returns the state that an instance has reached with a write. */
-    State next(State parent, long revision, List<KeyValue> changes, Position position) {
+    State next(State parent, long revision, List<KeyValue> changes, boolean jump, Position position) {
         List<State> known = byRevision.computeIfAbsent(revision, any -> new ArrayList<>());
         for (State state : known) {
-            if (parent.equals(state.parent) && state.changes.equals(changes)) {
+            if (parent.equals(state.parent) && state.changes.equals(changes) && state.jump == jump) {
                 return state;
             }
         }
-        State state = new State(parent, revision, changes, position);
+        State state = new State(parent, revision, changes, jump, position);
         world.require(known.isEmpty() || !world.promised, "no revision is issued twice", state, known);
-        boolean raise = world.tally.applies(SharedEvent.RAISE, changes.isEmpty());
+        if (changes.isEmpty()) {
+            checkSkip(state);
+        }
         world.require(
-                raise ? revision > parent.revision + 1 : revision == parent.revision + 1,
-                "only a raise skips revisions",
+                changes.isEmpty() ? revision > parent.revision + 1 : revision == parent.revision + 1,
+                "only a jump or a raise skips revisions",
                 parent,
                 state);
         known.add(state);
@@ -105,6 +132,30 @@ final class SharedHistory {
             world.require(before == null || !state.continues(before), "a write is applied once", kv);
         }
         return state;
+    }
+
+    private void checkSkip(State state) {
+        SharedDatabase database = world.database;
+        world.tally.count(state.jump ? SharedEvent.JUMP : SharedEvent.RAISE);
+        world.require(!state.jump || database.hadFormat2, "format 1 has no jumps", state);
+        world.require(state.jump || database.mayRaise, "only a witness or an operator discards the history", state);
+        world.require(
+                !state.jump || !world.promised || state.revision <= database.clockRevision() + LEAD_MAX,
+                "no jump outruns a correct clock",
+                state);
+    }
+
+    /** A JWT names only its user and the auth revision, so that revision must not stand for two sets of permissions. */
+    void authChanged(long revision, State state, long index) {
+        if (world.promised && !world.excused.contains(ProblemCode.DATABASE_DIFFERS)) {
+            AuthChange change = new AuthChange(state, index);
+            AuthChange first = byAuthRevision.computeIfAbsent(revision, any -> change);
+            world.require(first.equals(change), "no auth revision is issued twice", revision, first, change);
+        }
+    }
+
+    void forgetAuthRevisions() {
+        byAuthRevision.clear();
     }
 
     /** Returns the state after a row, as the first instance there has had it. */

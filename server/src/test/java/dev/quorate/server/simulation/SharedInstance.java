@@ -72,6 +72,7 @@ final class SharedInstance {
     private final SimulatedTimer pool;
     private final Map<Long, State> states = new HashMap<>(); // by revision, also lost ones
     private long termBefore; // the current step
+    private long reloadedAt = Long.MAX_VALUE; // the first revision that a snapshot has replaced
     private long frozenUntil;
     private boolean published;
     private boolean stopping;
@@ -100,7 +101,7 @@ final class SharedInstance {
                 timer,
                 new Pools(pool, pool, pool, pool, timer),
                 new RowFiles(),
-                new Credentials(new PlainPasswords(), pool, null),
+                new Credentials(new PlainPasswords(), pool, world.signsTokens ? new SharedLogins.PlainSigner() : null),
                 null,
                 this::failed,
                 new MemoryBudget(smallHeap ? heapBytes : 1L << 30),
@@ -152,6 +153,7 @@ final class SharedInstance {
                 world.tally.count(SharedEvent.CHORE);
                 world.require(-chore.id() >= termBefore, "no command of a past term is applied", chore, termBefore);
             }
+            long authBefore = authRevision();
             int size = context.batch().size();
             int bytes = context.batch().sizeBytes();
             try {
@@ -164,7 +166,13 @@ final class SharedInstance {
                 changes.clear();
                 context.batch().forEachSince(size, bytes, this);
                 if (revision != 0) {
-                    adopt(world.history.next(state, revision, List.copyOf(changes), log.position()));
+                    boolean raise = member.state().store().writer().view().compactRevision() == revision;
+                    adopt(world.history.next(
+                            state, revision, List.copyOf(changes), changes.isEmpty() && !raise, log.position()));
+                    world.require(!raise || authRevision() >= revision, "a raise lifts the auth revision", state);
+                }
+                if (authRevision() != authBefore) {
+                    world.history.authChanged(authRevision(), state, context.index());
                 }
             }
         }
@@ -185,6 +193,14 @@ final class SharedInstance {
                 world.leases.ended(Buckets.longValue(Bytes.copyOf(data, keyFrom, keyLength)), log.position());
             }
         }
+    }
+
+    private long authRevision() {
+        return member.state().auth().state().revision();
+    }
+
+    long compactRevision() {
+        return member.state().store().compactRevision();
     }
 
     private void adopt(State next) {
@@ -245,7 +261,7 @@ final class SharedInstance {
 
     private void step() {
         State before = state;
-        termBefore = log.status().term();
+        termBefore = log.status().leaderId() == 0 ? 0 : log.status().term(); // a reload passes earlier terms
         loop.runOne();
         State common = world.history.reached(log.position(), state);
         world.require(
@@ -254,6 +270,9 @@ final class SharedInstance {
                 "all instances have the same keys after the same row",
                 this,
                 common);
+        if (!state.equals(common) && published) {
+            reloadedAt = Math.min(reloadedAt, state.revision);
+        }
         adopt(common); // it may have loaded a snapshot
         if (world.dice(3) == 0) {
             member.dispatchWatchEvents();
@@ -263,7 +282,7 @@ final class SharedInstance {
                     !reports(code) || world.excused.contains(code), "no problem is reported without a cause", this);
         }
         world.require(
-                !reports(ProblemCode.DATABASE_LOSS) || connection.mayHaveSeenLoss,
+                !reports(ProblemCode.DATABASE_LOSS) || connection.mayHaveSeenLoss || state.skippedAfter(reloadedAt),
                 "no loss is reported without a cause",
                 this);
     }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.simulation;
 
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.seed.Tally;
 import dev.quorate.raft.simulation.Chance;
@@ -36,10 +38,16 @@ final class SharedSimulation implements Rules, Chance {
     final Set<ProblemCode> excused = EnumSet.noneOf(ProblemCode.class);
 
     final SharedHistory history = new SharedHistory(this);
-    final SharedDatabase database = new SharedDatabase(this);
+    final SharedDatabase database;
     final SharedClients clients = new SharedClients(this);
     final SharedLeases leases = new SharedLeases(this);
     final LogOptions options;
+    /** The usual number of instances. */
+    final int size;
+    /** The time between the requests of clients; 0 for no load. */
+    int pauseMillis;
+    /** Whether new instances issue JWTs. */
+    boolean signsTokens;
     /** False while the conditions of the promise are not met, so that revisions may repeat. */
     boolean promised = true;
 
@@ -54,9 +62,11 @@ final class SharedSimulation implements Rules, Chance {
     private long started;
     private long trace;
 
-    SharedSimulation(long seed) {
+    SharedSimulation(long seed, int format) {
         random = new SplittableRandom(seed);
         options = new LogOptions(2000L << dice(5), 512 << dice(4));
+        database = new SharedDatabase(this, format);
+        size = 2 + dice(3);
     }
 
     @Override
@@ -131,6 +141,15 @@ final class SharedSimulation implements Rules, Chance {
     boolean fails(CompletableFuture<?> request) {
         await(30, "each request ends", request::isDone);
         return request.isCompletedExceptionally();
+    }
+
+    boolean failsWith(EtcdError error, CompletableFuture<?> request) {
+        return fails(request)
+                && request.handle((response, failure) -> is(error, failure)).join();
+    }
+
+    static boolean is(EtcdError error, Throwable failure) {
+        return EtcdException.causeOf(failure) instanceof EtcdException known && known.is(error);
     }
 
     void runUntil(long duration, BooleanSupplier condition) {

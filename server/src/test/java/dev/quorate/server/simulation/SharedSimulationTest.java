@@ -13,18 +13,27 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class SharedSimulationTest {
     @Test
     void findsNoViolationWithOneSeed() {
-        SharedEpisodes episodes = new SharedEpisodes(TestSeed.VALUE);
+        SharedEpisodes episodes = new SharedEpisodes(TestSeed.VALUE, 2);
         episodes.play(SharedEpisodes.Episode.INTERRUPTED_WAIT);
-        assertThat(episodes.world.tally.occurred()).contains(SharedEvent.WRITE, SharedEvent.RAISE);
+        assertThat(episodes.world.tally.occurred()).contains(SharedEvent.WRITE, SharedEvent.JUMP);
     }
 
     @ParameterizedTest
     @EnumSource
     @Tag("slow")
     void keepsThePromiseIn(SharedEpisodes.Episode episode) {
-        SharedEpisodes episodes = new SharedEpisodes(TestSeed.VALUE);
+        SharedEpisodes episodes = new SharedEpisodes(TestSeed.VALUE, episode.format == 1 ? 1 : 2);
         episodes.play(episode);
         assertThat(episodes.world.tally.occurred()).contains(SharedEvent.WRITE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TURMOIL_WITH_LOSSES", "OUTAGES", "WRONG_CLOCK", "STARTUP_ACROSS_A_LOSS", "JWTS"})
+    @Tag("slow")
+    void keepsTheRulesOfFormat1In(SharedEpisodes.Episode episode) {
+        SharedEpisodes episodes = new SharedEpisodes(TestSeed.VALUE, 1);
+        episodes.play(episode);
+        assertThat(episodes.world.tally.occurred()).contains(SharedEvent.WRITE, SharedEvent.RAISE);
     }
 
     @Test
