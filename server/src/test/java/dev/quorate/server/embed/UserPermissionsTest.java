@@ -196,6 +196,7 @@ class UserPermissionsTest {
         assertDenied(maintenance.defragment());
         assertDenied(maintenance.snapshot());
         assertDenied(maintenance.moveLeader(1));
+        assertDenied(maintenance.discardHistory());
         assertDenied(maintenance.downgrade(DowngradeAction.CANCEL, ""));
         assertDenied(maintenance.alarm(new AlarmRequest(AlarmAction.DEACTIVATE, 0, AlarmType.NONE)));
         assertThat(ann.cluster().memberList(true).join().members()).hasSize(1);

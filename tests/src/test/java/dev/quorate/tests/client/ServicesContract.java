@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.inbound.Elections;
@@ -385,6 +386,8 @@ abstract class ServicesContract {
         refuses(cluster.memberAdd(List.of("no URL"), true), EtcdError.MEMBER_BAD_URLS);
         assertThat(failureOf(services().maintenance().moveLeader(12345)).getMessage())
                 .isIn(EtcdError.BAD_LEADER_TRANSFEREE.text(), EtcdError.NOT_LEADER.text());
+        assertThat(failureOf(services().maintenance().discardHistory()).code())
+                .isIn(StatusCode.FAILED_PRECONDITION, StatusCode.UNIMPLEMENTED); // the latter from etcd
     }
 
     @Test
