@@ -10,6 +10,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.rpc.KvMethods;
+import dev.quorate.api.rpc.Method;
 import dev.quorate.api.rpc.WatchMethods;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.client.channel.Channel;
@@ -83,6 +84,16 @@ class ChannelContractTest {
         byte[] bytes = new byte[length];
         Arrays.fill(bytes, (byte) value);
         return Bytes.wrap(bytes);
+    }
+
+    @Test
+    void aHealthCheckIsNotTakenForTheNextCall() {
+        var put = KvMethods.PUT;
+        var check = new Method<>("grpc.health.v1.Health/Check", "", put.kind(), true, put.request(), put.response());
+        server.onRequest(ScriptedServer.Stream::answer);
+        new RecordedCall(channel, check, Map.of(), Duration.ZERO, REQUEST).endsMaybeProcessed(StatusCode.OK);
+        put();
+        assertThat(received().is(put)).isTrue();
     }
 
     @Test

@@ -56,7 +56,7 @@ final class ScriptedServer implements AutoCloseable {
     private static final int FRAME_BYTES = 16384;
 
     final List<Connection> connections = new CopyOnWriteArrayList<>();
-    /** Streams in the order of their headers. */
+    /** Streams in the order of their headers, without the health checks that a client's timers start at any time. */
     final BlockingQueue<Stream> streams = new LinkedBlockingQueue<>();
     /** Largest number of streams that were open on one connection. */
     final AtomicInteger streamsPeak = new AtomicInteger();
@@ -195,7 +195,9 @@ final class ScriptedServer implements AutoCloseable {
             block.reset();
             open.put(id, stream);
             streamsPeak.accumulateAndGet(open.size(), Math::max);
-            streams.add(stream);
+            if (!"/grpc.health.v1.Health/Check".equals(stream.headers.get(":path"))) {
+                streams.add(stream);
+            }
         }
 
         private synchronized void write(int type, int flags, int id, byte[] payload) {

@@ -121,8 +121,11 @@ class GrpcUpstreamTest {
                 .maxInboundMetadataSize(1 << 20)
                 .fallbackHandlerRegistry(new HandlerRegistry() {
                     @Override
-                    public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
-                        return method(name);
+                    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
+                            String name, @Nullable String authority) {
+                        // The client's timer probes a slow server. UNIMPLEMENTED shows it that the server is alive.
+                        boolean probe = name.endsWith("Health/Check") || name.endsWith("Cluster/MemberList");
+                        return probe ? null : method(name);
                     }
                 })
                 .build()
