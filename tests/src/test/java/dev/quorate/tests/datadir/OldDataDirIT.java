@@ -4,6 +4,7 @@ package dev.quorate.tests.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.Quorate;
+import dev.quorate.Txn;
 import dev.quorate.api.bucket.S3Server;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Leases;
@@ -282,9 +283,15 @@ class OldDataDirIT {
 
     /** The member runs without its peers, so it can know the verdict only from its own file. */
     @ParameterizedTest
-    @ValueSource(strings = {"m1", "m3"})
-    void remembersWhichMemberWasOutvoted(String name) throws IOException, InterruptedException {
-        unpack("differences-356672da.tar.gz", "differences/" + name, work.resolve("data"));
+    @CsvSource({
+        "differences, 356672da, m1, 35a121d38bed26e1",
+        "differences, 356672da, m3, 35a121d38bed26e1",
+        "verdict, 2c91089e, m1, 3459723e95e3e573",
+        "verdict, 2c91089e, m3, 3459723e95e3e573"
+    })
+    void remembersWhichMemberWasOutvoted(String folder, String writer, String name, String idOfM3)
+            throws IOException, InterruptedException {
+        unpack(folder + "-" + writer + ".tar.gz", folder + "/" + name, work.resolve("data"));
         String metrics = ServerCommand.url(Ports.next());
         try (ServerProcess server = ServerCommand.quorate(work)
                 .member(name, "unix://" + name + ":2380")
@@ -296,7 +303,7 @@ class OldDataDirIT {
                             json -> json.contains("hashes.") || !server.handle().isAlive()))
                     .as("the problems of a member with the log %s", server.log())
                     .containsOnlyOnce("\"code\":\"hashes.minority\"")
-                    .contains("\"code\":\"hashes.minority\",\"subject\":\"35a121d38bed26e1\"") // m3
+                    .contains("\"code\":\"hashes.minority\",\"subject\":\"" + idOfM3 + "\"")
                     .doesNotContain("hashes.differ");
         }
     }
@@ -317,6 +324,55 @@ class OldDataDirIT {
             assertThat(saved.ttlSeconds()).isBetween(granted - 1000, granted - 100);
             leases.keepAlive(id).get();
             assertThat(leases.timeToLive(id, false).get().ttlSeconds()).isGreaterThan(saved.ttlSeconds());
+        }
+    }
+
+    @Test
+    void avoidsTheBackupOfAnOutvotedMember() throws IOException, InterruptedException {
+        Path backups = work.resolve("backups");
+        unpack("verdict-2c91089e.tar.gz", "verdict/backups", backups);
+        assertThat(ctl(List.of("backup", "list", backups.toString())))
+                .containsOnlyOnce("warning:")
+                .contains("08-30-56Z.db may have wrong data", "3459723e95e3e573");
+        String fetched = work.resolve("fetched.db").toString();
+        ctl(List.of("backup", "fetch", backups.toString(), fetched, "--rev=3")); // the revision of that backup
+        assertThat(ctl(List.of("export", "--snapshot=" + fetched)))
+                .contains("right", "later")
+                .doesNotContain("wrong");
+    }
+
+    @Test
+    void replaysAndContinuesASparseWal() throws IOException, InterruptedException {
+        unpack("sparse-2c91089e.tar.gz", "sparse", work.resolve("data"));
+        for (String small : List.of("last\n", "upgraded\n")) {
+            try (ServerProcess server = start()) {
+                assertThat(etcdctl(server, "endpoint", "hashkv", "--rev=133", "-w", "json"))
+                        .contains("\"hash\":4290028436,", "\"compact_revision\":130");
+                assertThat(etcdctl(server, "get", "small", "--print-value-only"))
+                        .isEqualTo(small);
+                etcdctl(server, "put", "small", "upgraded");
+                server.kill();
+            }
+        }
+        assertThat(DataDir.storedEngines(work.resolve("data"))).containsExactly("rocksdb2");
+    }
+
+    @Test
+    void returnsTheOutcomesOfReceiptsAndWritesNothing() throws IOException, InterruptedException {
+        unpack("receipts-2c91089e.tar.gz", "receipts/data", work.resolve("data"));
+        Duration ttl = Duration.ofDays(1);
+        try (Quorate store = Quorate.builder("file:" + work.resolve("data") + "?storage=h2")
+                .timeLimit(Duration.ofSeconds(30))
+                .open()) {
+            Txn again = store.txn().then(Txn.put("job", "again"));
+            assertThat(List.of(again.commitOnce("receipts/then", ttl), again.commitOnce("receipts/otherwise", ttl)))
+                    .map(outcome -> outcome.succeeded() + " " + outcome.revision())
+                    .containsExactly("true 2", "false 3");
+            assertThat(store.namespace("shop/")
+                            .update("number", "receipts/update", ttl, now -> "again")
+                            .text())
+                    .isEqualTo("first");
+            assertThat(store.put("next", "")).isEqualTo(5);
         }
     }
 

@@ -74,6 +74,11 @@ class ReleasedProgramsTest {
     }
 
     @Test
+    void runsAProgramThatWritesExactlyOnce() throws IOException, InterruptedException {
+        assertThat(run("2c91089e", "Receipts")).containsExactly("true 2", "false 3", "true 2", "first", "first");
+    }
+
+    @Test
     void compilesTheirSources() {
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler()
@@ -92,7 +97,8 @@ class ReleasedProgramsTest {
                         PROGRAMS.resolve("Coordination.java").toString(),
                         PROGRAMS.resolve("Problems.java").toString(),
                         PROGRAMS.resolve("Expiring.java").toString(),
-                        PROGRAMS.resolve("Reopened.java").toString());
+                        PROGRAMS.resolve("Reopened.java").toString(),
+                        PROGRAMS.resolve("Receipts.java").toString());
         assertThat(status).as(messages.toString(StandardCharsets.UTF_8)).isZero();
     }
 

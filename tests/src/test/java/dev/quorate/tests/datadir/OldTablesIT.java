@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.datadir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.model.Member;
+import dev.quorate.log.postgres.PostgresDatabase;
+import dev.quorate.log.postgres.TestPostgres;
+import dev.quorate.log.postgres.TestPostgres.Database;
+import dev.quorate.server.embed.EmbeddedMember;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Opens the PostgreSQL tables of an earlier release ({@code datadirs/README.md}). The expected values are its own. */
+class OldTablesIT {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replaysEveryTypeOfItemAndCommand(boolean upgraded) throws IOException {
+        Database database = load("tables-2c91089e.sql.gz");
+        assertThat(database.sql("SELECT count(*) FROM quorate.snapshot")).isEqualTo("0");
+        if (upgraded) {
+            database.upgradeStore();
+        }
+        try (EmbeddedMember member = EmbeddedMember.inMemory()
+                .database(PostgresDatabase.of(database.url()))
+                .start()) {
+            assertThat(member.client().list("").map(entry -> entry.key() + " " + entry.revision()))
+                    .as("the keys after two raises and an expiry")
+                    .containsExactly(
+                            "aged 22104166646653",
+                            "claimed 22104166646657",
+                            "joined 22104166646658",
+                            "last 22104168790068",
+                            "renewed 22104166646654",
+                            "restarted 22104168790067");
+            long renewed = member.leases().timeToLive(2, false).join().ttlSeconds();
+            assertThat(member.leases().timeToLive(1, false).join().ttlSeconds())
+                    .as("a lease that has aged, mostly under the instance that claimed the chores")
+                    .isBetween(8000L, renewed - 8);
+            assertThat(member.cluster().memberList(true).join().members())
+                    .map(Member::name)
+                    .doesNotContain("i3");
+            assertThat(member.client().put("next", "")).isGreaterThan(22104168790068L);
+        }
+    }
+
+    private static Database load(String file) throws IOException {
+        Database database = TestPostgres.shared().createDatabase();
+        try (InputStream dump = new GZIPInputStream(
+                Objects.requireNonNull(OldTablesIT.class.getResourceAsStream("/dev/quorate/tests/datadirs/" + file)))) {
+            TestPostgres.shared().psql(database, new String(dump.readAllBytes(), StandardCharsets.UTF_8));
+        }
+        return database;
+    }
+}
