@@ -21,25 +21,31 @@ import java.util.concurrent.TimeUnit;
 public final class Connection implements AutoCloseable {
     private static final int ANSWER_BYTES_MAX = 64 << 20;
 
-    private static final MethodDescriptor.Marshaller<ByteString> RAW = new MethodDescriptor.Marshaller<>() {
+    private record Raw(String method, RevisionShift shift) implements MethodDescriptor.Marshaller<ByteString> {
         @Override
         public InputStream stream(ByteString value) {
-            return value.newInput();
+            return shift.request(method, value).newInput();
         }
 
         @Override
         public ByteString parse(InputStream stream) {
             try {
-                return ByteString.readFrom(stream);
+                return shift.response(method, ByteString.readFrom(stream));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
-    };
+    }
 
     private final ManagedChannel channel;
+    private final RevisionShift shift;
 
     public Connection(String endpoint) {
+        this(endpoint, RevisionShift.NONE);
+    }
+
+    Connection(String endpoint, RevisionShift shift) {
+        this.shift = shift;
         channel = Rpc.channelBuilder(endpoint)
                 .directExecutor()
                 .maxInboundMessageSize(ANSWER_BYTES_MAX)
@@ -51,8 +57,8 @@ public final class Connection implements AutoCloseable {
         MethodDescriptor<ByteString, ByteString> descriptor = MethodDescriptor.<ByteString, ByteString>newBuilder()
                 .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                 .setFullMethodName(method)
-                .setRequestMarshaller(RAW)
-                .setResponseMarshaller(RAW)
+                .setRequestMarshaller(new Raw(method, shift))
+                .setResponseMarshaller(new Raw(method, shift))
                 .build();
         Metadata metadata = new Metadata();
         for (int i = 0; i < headers.size(); i += 2) {

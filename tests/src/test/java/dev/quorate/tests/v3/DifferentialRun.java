@@ -5,7 +5,9 @@ import dev.quorate.tests.harness.Instances;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -28,6 +30,7 @@ final class DifferentialRun {
     private static final String SHARED_QUOTA = "--quota-backend-bytes=" + (256L << 20);
 
     private static final Pattern MEMBERS = Pattern.compile("(?ms)^members \\{$.*^}$");
+    private static final Pattern HASH = Pattern.compile("(?m)^hash: \\d+$");
 
     /**
      * Programs and storage engines of a run.
@@ -67,6 +70,7 @@ final class DifferentialRun {
 
     private final List<TestServer> servers = new ArrayList<>(); // the first server is the reference
     private final List<String> differences = new ArrayList<>();
+    private final Map<TestServer, Map<String, Integer>> firstStepsOfHashes = new HashMap<>();
     private final Setting setting;
     private final Random spread;
     private final long seed;
@@ -110,21 +114,32 @@ final class DifferentialRun {
         script = setting.steps().apply(state);
     }
 
-    /** Turns off what changes revisions by itself. Frequent snapshots make a restarted instance load one. */
+    /** Turns off the automatic compaction. Frequent snapshots make a restarted instance load one. */
     private static Instances startInstances(Setting setting) throws IOException, InterruptedException {
-        return Instances.start(Instances.commands(setting.databaseUrl(), setting.work(), setting.storages()).stream()
+        List<String> engines = new ArrayList<>(setting.storages());
+        if (engines.size() == 1) {
+            engines.add(engines.get(0)); // the restart of an only instance would cause another jump
+        }
+        return Instances.start(Instances.commands(setting.databaseUrl(), setting.work(), engines).stream()
                 .map(command -> command.flags(
                                 "--auto-compaction-retention=0",
                                 "--compaction-batch-limit=" + COMPACTION_ROWS,
                                 SHARED_QUOTA)
-                        .javaOptions(
-                                "-Xmx2g -Dquorate.database.first-raise=false -Dquorate.database.snapshot-bytes=16384"))
+                        .javaOptions("-Xmx2g -Dquorate.database.snapshot-bytes=16384"))
                 .toList());
     }
 
-    /** Masks the member list of a shared store, which has several instances where etcd has one member. */
-    private String comparable(StepResult result) {
-        return setting.isShared() ? MEMBERS.matcher(result.text()).replaceAll("members") : result.text();
+    /**
+     * Masks the member list of a shared store, which has several instances where etcd has one member. A hash covers
+     * revisions, so it becomes the step that first returned it: two hashes must be equal exactly if they are at etcd.
+     */
+    private String comparable(TestServer server, int step, StepResult result) {
+        if (!setting.isShared()) {
+            return result.text();
+        }
+        Map<String, Integer> firstSteps = firstStepsOfHashes.computeIfAbsent(server, first -> new HashMap<>());
+        return HASH.matcher(MEMBERS.matcher(result.text()).replaceAll("members"))
+                .replaceAll(hash -> "hash of step " + firstSteps.computeIfAbsent(hash.group(), first -> step));
     }
 
     private void close() {
@@ -163,7 +178,7 @@ final class DifferentialRun {
         StepResult expected = pending.get(0).get();
         for (int i = 1; i < servers.size(); i++) {
             StepResult actual = pending.get(i).get();
-            if (!comparable(actual).equals(comparable(expected))) {
+            if (!comparable(servers.get(i), number, actual).equals(comparable(servers.get(0), number, expected))) {
                 String storage = servers.get(i).name();
                 differences.add("""
                     step %d of seed %d: %s

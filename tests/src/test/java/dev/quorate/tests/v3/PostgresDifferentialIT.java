@@ -8,7 +8,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Like {@link DifferentialIT}, but each request goes to a random one of three instances on one PostgreSQL database. No
- * step raises the alarm {@code NOSPACE}, because instances clear it as soon as they have space.
+ * step raises the alarm {@code NOSPACE}, because instances clear it as soon as they have space. The store begins with
+ * its jump, and {@link RevisionShift} translates the revisions.
  */
 class PostgresDifferentialIT {
     private static final String SEEDS = "dev.quorate.tests.v3.DifferentialIT#seeds";

@@ -4,6 +4,7 @@ package dev.quorate.tests.v3;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -31,7 +32,7 @@ final class ResponseFormat {
 
     private static final int LONG_VALUE = 500;
 
-    private static final Map<String, DynamicMessage> KINDS = kinds();
+    static final Map<String, MethodDescriptor> METHODS = methods();
     private static final Set<String> SERVER_SPECIFIC_FIELDS = Set.of(
             "cluster_id",
             "member_id",
@@ -47,8 +48,8 @@ final class ResponseFormat {
 
     private ResponseFormat() {}
 
-    private static Map<String, DynamicMessage> kinds() {
-        Map<String, DynamicMessage> kinds = new HashMap<>();
+    private static Map<String, MethodDescriptor> methods() {
+        Map<String, MethodDescriptor> methods = new HashMap<>();
         for (FileDescriptor file : List.of(
                 RpcProto.getDescriptor(),
                 V3LockProto.getDescriptor(),
@@ -56,12 +57,10 @@ final class ResponseFormat {
                 HealthProto.getDescriptor())) {
             for (ServiceDescriptor service : file.getServices()) {
                 service.getMethods()
-                        .forEach(method -> kinds.put(
-                                service.getFullName() + "/" + method.getName(),
-                                DynamicMessage.getDefaultInstance(method.getOutputType())));
+                        .forEach(method -> methods.put(service.getFullName() + "/" + method.getName(), method));
             }
         }
-        return kinds;
+        return methods;
     }
 
     /** Combines the messages and the status of a call. */
@@ -71,15 +70,14 @@ final class ResponseFormat {
         if (!status.isOk()) {
             text.append(error(status)).append('\n');
         }
-        DynamicMessage kind = KINDS.get(method);
+        MethodDescriptor kind = METHODS.get(method);
         for (ByteString part : parts) {
             if (kind == null) {
                 text.append("bytes ").append(TextFormat.escapeBytes(part)).append('\n');
                 continue;
             }
             try {
-                DynamicMessage message =
-                        kind.newBuilderForType().mergeFrom(part).build();
+                DynamicMessage message = DynamicMessage.parseFrom(kind.getOutputType(), part);
                 messages.add(message);
                 text.append("- ").append(format(method, message));
             } catch (InvalidProtocolBufferException e) {
@@ -90,7 +88,7 @@ final class ResponseFormat {
     }
 
     /**
-     * Formats an error. The protobuf library for Go randomly uses two kinds of spaces in its messages; both become a
+     * Formats an error. The protobuf library for Go randomly uses two methods of spaces in its messages; both become a
      * plain space.
      */
     static String error(Status status) {

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 public final class TestServer implements AutoCloseable {
     private final String name;
     private final Processes processes;
+    private final RevisionShift shift;
     private List<Connection> connections;
     private int current;
 
@@ -40,18 +41,33 @@ public final class TestServer implements AutoCloseable {
      */
     public TestServer(String name, Path program, Path work, List<String> flags, boolean restarts)
             throws IOException, InterruptedException {
-        this(name, new OneProcess(program, Files.createDirectories(work), flags, restarts));
+        this(name, new OneProcess(program, Files.createDirectories(work), flags, restarts), RevisionShift.NONE);
     }
 
-    /** Treats the instances of one store as one server, and closes them with it. */
+    /** Treats the instances of a new store as one server with the revisions of etcd, and closes them with it. */
     TestServer(String name, Instances instances) {
-        this(name, new SharedStore(instances));
+        this(name, new SharedStore(instances), shiftOf(instances));
     }
 
-    private TestServer(String name, Processes processes) {
+    private TestServer(String name, Processes processes, RevisionShift shift) {
+        this.shift = shift;
         this.name = name;
         this.processes = processes;
-        connections = processes.endpoints().stream().map(Connection::new).toList();
+        connections = connect();
+    }
+
+    private static RevisionShift shiftOf(Instances instances) {
+        instances.catchUp();
+        try (Connection plain = new Connection(instances.endpoints().get(0))) {
+            return new RevisionShift(plain.call(Call.of(Call.STATUS, StatusRequest.getDefaultInstance()))
+                    .revision());
+        }
+    }
+
+    private List<Connection> connect() {
+        return processes.endpoints().stream()
+                .map(endpoint -> new Connection(endpoint, shift))
+                .toList();
     }
 
     /** Chooses the process for the next calls. All catch up first, because open streams stay where they are. */
@@ -115,8 +131,7 @@ public final class TestServer implements AutoCloseable {
             if (processes.restarts()) {
                 connections.forEach(Connection::close);
                 processes.restart(current);
-                connections =
-                        processes.endpoints().stream().map(Connection::new).toList();
+                connections = connect();
             }
         } catch (IOException e) {
             throw new IllegalStateException(name + " does not restart", e);
