@@ -40,6 +40,8 @@ func check(path string) bool {
 	c.findLosses()
 	c.registers()
 	c.watches()
+	c.restarts()
+	c.lostEvents()
 	c.writes()
 	c.leases()
 	for _, audit := range c.succeeded("audit") {
@@ -74,8 +76,7 @@ func (c *checker) succeeded(kinds ...string) (found []*record) {
 }
 
 // watches checks that each watch delivers each revision once, in order, and as the other watches do.
-// All writes are under the watched prefix, so each revision has an event. A raise skips revisions, and must show as a compaction.
-// So a watch that has delivered a lost write cannot continue unless it has told its client to list the keys again.
+// All writes are under the watched prefix, so each revision has an event, unless a jump has skipped it.
 func (c *checker) watches() {
 	const rule = "watches miss and repeat nothing"
 	for _, r := range c.succeeded("read of compacted") {
@@ -85,7 +86,7 @@ func (c *checker) watches() {
 	for _, r := range c.succeeded("event", "compacted") {
 		previous := max(1, last[r.Client])
 		last[r.Client] = r.Revision
-		if r.Revision <= previous || (r.Kind == "event" && r.Revision != previous+1) {
+		if r.Revision <= previous || (r.Kind == "event" && r.Revision != previous+1 && !c.isJump(previous, r)) {
 			c.violate(rule, "after revision %d came %v", previous, r)
 		}
 		if balances := strings.Count(strings.Join(r.Events, " "), bank); balances != 0 && balances != 2 && balances != accounts {

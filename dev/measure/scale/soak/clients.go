@@ -279,7 +279,7 @@ func (w *worker) bulk() {
 	}
 }
 
-// watch continues after the last delivered revision, for a random time. Only a compaction lets it skip revisions.
+// watch continues after the last delivered revision, for a random time. Only a compaction lets it miss events.
 func (w *worker) watch() {
 	if w.watched == 0 {
 		w.watched = 1 // the revision of an empty store

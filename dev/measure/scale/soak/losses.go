@@ -11,21 +11,34 @@ import (
 type loss struct {
 	window, rollback *record
 	before, after    int64 // only the revisions between these two may be lost
+	settled          int64 // at this revision, every instance had continued, so no witness was left to compact
 }
 
 func (c *checker) findLosses() {
-	rollbacks, calls := c.succeeded("rollback"), c.succeeded("get", "put", "swap")
+	rollbacks := c.succeeded("rollback")
 	for i, window := range c.succeeded("loss") {
-		found := loss{window: window, rollback: rollbacks[i], after: math.MaxInt64}
-		for _, r := range calls {
-			if r.End < window.Start {
-				found.before = max(found.before, r.Revision)
-			} else if r.Start > window.End {
-				found.after = min(found.after, r.Revision)
+		found := loss{window: window, rollback: rollbacks[i], settled: math.MaxInt64}
+		found.before, found.after = c.revisionsAround(window)
+		for _, r := range c.succeeded("settled") {
+			if r.Start > window.End {
+				found.settled = min(found.settled, r.Revision)
 			}
 		}
 		c.losses = append(c.losses, found)
 	}
+}
+
+// revisionsAround returns the last revision that a call has seen before a fault, and the first one after it.
+func (c *checker) revisionsAround(fault *record) (before, after int64) {
+	after = math.MaxInt64
+	for _, r := range c.succeeded("get", "put", "swap") {
+		if r.End < fault.Start {
+			before = max(before, r.Revision)
+		} else if r.Start > fault.End {
+			after = min(after, r.Revision)
+		}
+	}
+	return before, after
 }
 
 // mayBeLostBefore returns whether a rollback before a time may have undone a revision.

@@ -42,14 +42,17 @@ final class CalmChecks {
         }
         if (!cluster.scenario.postgres) {
             Cluster.retry("a diagnosis that the faults explain", this::unexplainedProblems, List::isEmpty);
-        } else { // the raises may have overtaken all compactions of the storm
+        } else { // all compactions of the storm may have failed, or have named skipped revisions
             double from = history.seconds();
-            Cluster.retry(
-                    "a compaction",
-                    () -> cluster.etcdctl(cluster.voters, "compact " + cluster.revision(cluster.voters)),
-                    done -> done.exitCode() == 0);
+            Cluster.retry("a compaction", this::compact, done -> done.exitCode() == 0);
             history.mark(Operator.COMPACTION, from);
         }
+    }
+
+    private Program compact() throws IOException, InterruptedException {
+        long revision = cluster.revision(cluster.voters);
+        history.note(Operator.COMPACTION_REQUEST, revision);
+        return cluster.etcdctl(cluster.voters, "compact " + revision);
     }
 
     /** Hashes are comparable only if they have the same revisions. */

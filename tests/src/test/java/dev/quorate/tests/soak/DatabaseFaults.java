@@ -38,6 +38,7 @@ final class DatabaseFaults {
     private @Nullable Connection foreign; // ends with its server at the latest
     private double foreignFrom;
     private int rounds;
+    private boolean unsettled; // an instance may still have to witness a loss
 
     DatabaseFaults(Cluster cluster, History history, JavaClients clients) {
         this.cluster = cluster;
@@ -45,11 +46,20 @@ final class DatabaseFaults {
         this.clients = clients;
         databases = cluster.databases().orElseThrow();
         random = cluster.scenario.random("database");
+        history.note("database", 0);
+        if (cluster.scenario.autoCompaction) {
+            history.note("retention", 0);
+        }
     }
 
     void round() throws IOException, InterruptedException {
         try {
             strike();
+            if (unsettled) {
+                cluster.voters.forEach(member -> cluster.revision(List.of(member)));
+                history.note("settled", cluster.revision(cluster.voters));
+                unsettled = false;
+            }
             if (rounds++ % 2 == 0) {
                 toggleForeignTransaction();
             }
@@ -119,7 +129,7 @@ final class DatabaseFaults {
         databases.primary().start();
     }
 
-    /** The server recovers as after a crash, but keeps its start time, so no raise follows. */
+    /** The server recovers as after a crash, but keeps its start time, and with it the identity. */
     private void killBackend() {
         TestPostgres.Database admin = databases.primary().admin();
         String writer = " FROM pg_stat_activity WHERE backend_type = 'walwriter'";
@@ -200,6 +210,7 @@ final class DatabaseFaults {
     }
 
     private void lose(double from, Soak.Action rollback) throws IOException, InterruptedException {
+        unsettled = true;
         clients.writeDoomedKey();
         Conditions.pause(upTo(2000).plusSeconds(1));
         double rollbackFrom = history.seconds();

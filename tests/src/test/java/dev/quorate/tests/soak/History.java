@@ -110,6 +110,13 @@ final class History implements AutoCloseable {
         add(line);
     }
 
+    /** Records a fact for the checker, with its revision or 0. Its line has no client. */
+    void note(String kind, long revision) {
+        Line line = new Line("", kind);
+        line.revision = revision;
+        add(line);
+    }
+
     /** Returns whether a call has overlapped a fault of some name. */
     boolean overlaps(Line call, String name) {
         return marks.stream()

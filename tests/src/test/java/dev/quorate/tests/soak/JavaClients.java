@@ -331,7 +331,7 @@ final class JavaClients implements AutoCloseable {
     void writeDoomedKey() {
         String written = persist("a write before the loss", () -> {
             String key = DOOMED + writes.incrementAndGet(); // a failed attempt may take effect after the loss
-            store.put(key, "doomed");
+            history.note("doomed write", store.put(key, "doomed"));
             return key;
         });
         Cluster.retry(written + " in the view", () -> view.snapshot().get(written), Optional::isPresent);

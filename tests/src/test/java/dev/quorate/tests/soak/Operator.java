@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  */
 final class Operator {
     static final String COMPACTION = "compaction";
+    static final String COMPACTION_REQUEST = "compaction request";
     static final String REPLACEMENT = "replacement";
     private static final String LEADER_TRANSFER = "leader transfer";
 
@@ -93,6 +94,7 @@ final class Operator {
         Program read = cluster.etcdctl(member, "get none --consistency=s -w json");
         long revision = read.exitCode() == 0 ? Cluster.revisionOf(read.out()) - compactions.nextInt(50) : 0;
         String line = "compact " + revision + " --physical=" + compactions.nextBoolean();
+        history.note(COMPACTION_REQUEST, revision);
         if (revision > 0 && cluster.etcdctl(member, line).exitCode() == 0) {
             history.mark(COMPACTION, from);
         }
