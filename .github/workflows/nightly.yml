@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the soak test builds the last release
-      - run: apt-get update && apt-get install -y openjdk-17-jdk maven iproute2 unzip
+      - run: apt-get update && apt-get install -y openjdk-17-jdk maven python3-venv iproute2 unzip
       - uses: mamba-org/setup-micromamba@v2
       - run: micromamba create -q -y -p /opt/s3 -c conda-forge seaweedfs=4.09 age=1.3.1
       - run: micromamba create -q -y -p /opt/jdk-25 -c conda-forge openjdk=25
