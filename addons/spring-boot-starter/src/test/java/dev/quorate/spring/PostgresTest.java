@@ -104,10 +104,15 @@ class PostgresTest {
                 .run(arguments);
     }
 
-    private void addTheShippedFile() throws IOException {
+    private void addTheShippedFiles() throws IOException {
+        addMigration("V1__quorate.sql", "schema.sql");
+        addMigration("V3__quorate_format_2.sql", "upgrade-2.sql");
+    }
+
+    private void addMigration(String name, String resource) throws IOException {
         Files.writeString(
-                migrations.resolve("V1__quorate.sql"),
-                new ClassPathResource("dev/quorate/log/postgres/schema.sql")
+                migrations.resolve(name),
+                new ClassPathResource("dev/quorate/log/postgres/" + resource)
                         .getContentAsString(StandardCharsets.UTF_8));
     }
 
@@ -153,7 +158,7 @@ class PostgresTest {
     @Test
     void startsAfterFlywayAsARoleThatCannotCreateTheSchema(CapturedOutput output) throws IOException {
         String role = TestPostgres.shared().createRole();
-        addTheShippedFile();
+        addTheShippedFiles();
         Files.writeString(migrations.resolve("V2__grants.sql"), """
                 GRANT USAGE ON SCHEMA quorate TO app;
                 GRANT SELECT, INSERT, DELETE ON ALL TABLES IN SCHEMA quorate TO app;
@@ -163,6 +168,7 @@ class PostgresTest {
         assertThat(output.getAll()).contains("once without the import");
         try (ConfigurableApplicationContext context = start(user)) {
             context.getBean(Quorate.class).put("shop/size", "2");
+            assertThat(database.sql("SELECT format FROM quorate.store")).isEqualTo("2");
             assertThat(Objects.requireNonNull(
                                     context.getBean(HealthIndicator.class).health())
                             .getStatus())
@@ -176,7 +182,7 @@ class PostgresTest {
 
     @Test
     void importsBeforeFlywayAndKeepsThatInstance() throws Exception {
-        addTheShippedFile();
+        addTheShippedFiles();
         try (ConfigurableApplicationContext context = start(
                 IMPORT,
                 "--spring.application.name=shop",
@@ -184,7 +190,7 @@ class PostgresTest {
                 "--quorate.discovery.host=127.0.0.1",
                 "--quorate.discovery.port=8080",
                 "--quorate.discovery.shutdown-delay=0s")) {
-            assertThat(database.sql("SELECT success FROM flyway_schema_history"))
+            assertThat(database.sql("SELECT bool_and(success) FROM flyway_schema_history"))
                     .isEqualTo("t");
             assertThat(Integer.parseInt(database.sql("SELECT count(*)" + CONNECTIONS)))
                     .isBetween(1, 4);

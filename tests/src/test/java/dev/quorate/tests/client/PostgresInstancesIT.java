@@ -319,12 +319,12 @@ class PostgresInstancesIT extends ServicesContract {
 
     @Test
     @Order(Order.DEFAULT + 2)
-    void keepsKeysAndLocksButNoHistoryWhenTheDatabaseRestarts() throws Exception {
+    void keepsKeysLocksAndWatchesWhenTheDatabaseRestarts() throws Exception {
         Quorate writer = on(0);
         Hold hold = on(1).lock("restart-lock");
         long before = writer.put("restart/a", "1");
         BlockingQueue<Change> changes = new LinkedBlockingQueue<>();
-        Subscription watch = on(2).watch("restart/", before, changes::addAll);
+        on(2).watch("restart/", before, changes::addAll);
         View view = on(2).view("restart/");
         assertThat(take(changes).revision()).isEqualTo(before);
 
@@ -335,9 +335,9 @@ class PostgresInstancesIT extends ServicesContract {
 
         long after = writer.put("restart/b", "2");
         assertThat(after).isGreaterThan(before + 1);
-        assertThatThrownBy(() -> get(watch.ended().toCompletableFuture()))
-                .cause()
-                .hasCauseInstanceOf(CompactedException.class);
+        assertThat(take(changes).revision()).isEqualTo(after);
+        on(1).watch("restart/", before, changes::addAll);
+        assertThat(List.of(take(changes), take(changes))).map(Change::revision).containsExactly(before, after);
         assertThat(view.await(after).get("restart/b")).isPresent();
         assertThat(writer.get("restart/a").map(Entry::revision)).hasValue(before);
         assertThat(writer.tryLock("restart-lock", Duration.ZERO)).isEmpty();
@@ -345,6 +345,54 @@ class PostgresInstancesIT extends ServicesContract {
         hold.close();
         assertThat(writer.lock("restart-lock").token()).isGreaterThan(after);
         requireEqualHashes();
+    }
+
+    /** Follows the test of tokens, which adds the user root. */
+    @Test
+    @Order(Order.DEFAULT + 2)
+    void endsTheWatchesOfAllInstancesWhenRootDiscardsTheHistory() throws Exception {
+        Auth auth = services().auth();
+        get(auth.userAdd(AuthUserAddRequest.of("guest", PASSWORD)));
+        long before = on(0).put("discarded", "kept");
+        get(auth.enable());
+        try {
+            catchUp();
+            BlockingQueue<Change> changes = new LinkedBlockingQueue<>();
+            List<Subscription> watches = new ArrayList<>();
+            for (int i = 0; i < memberCount(); i++) {
+                Quorate client =
+                        Quorate.builder(as("root")).timeLimit(Results.PATIENCE).open();
+                opened.add(0, client);
+                watches.add(client.watch("discarded", before, changes::addAll));
+                assertThat(take(changes).revision()).isEqualTo(before);
+            }
+            assertThat(discardHistory("guest").err()).contains("permission denied");
+            assertThat(watches)
+                    .noneMatch(watch -> watch.ended().toCompletableFuture().isDone());
+
+            Program discard = discardHistory("root");
+            assertThat(discard.exitCode()).as(discard.err()).isZero();
+            for (Subscription watch : watches) {
+                assertThatThrownBy(() -> get(watch.ended().toCompletableFuture()))
+                        .cause()
+                        .hasCauseInstanceOf(CompactedException.class);
+            }
+        } finally {
+            get(as("root").auth().disable());
+            catchUp();
+        }
+        assertThat(on(1).get("discarded").map(Entry::revision)).hasValue(before);
+        requireEqualHashes();
+    }
+
+    private Program discardHistory(String user) throws Exception {
+        return Program.run(List.of(
+                TestPrograms.quorate().resolveSibling("../bin/quoratectl").toString(),
+                "discard-history",
+                "--endpoints=" + instances().get(0).endpoint(),
+                "--user=" + user + ":" + PASSWORD,
+                "--dial-timeout=60s",
+                "--command-timeout=60s"));
     }
 
     /** Fills the store, because instances clear an alarm as soon as they have space. */
