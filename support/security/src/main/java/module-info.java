@@ -3,7 +3,6 @@
 module dev.quorate.security {
     requires transitive dev.quorate.api;
     requires dev.quorate.files;
-    requires bcrypt;
     requires java.naming;
     requires org.bouncycastle.pkix;
     requires org.bouncycastle.provider;

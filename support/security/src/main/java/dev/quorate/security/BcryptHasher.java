@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.security;
 
-import at.favre.lib.crypto.bcrypt.BCrypt;
-import at.favre.lib.crypto.bcrypt.BCryptParser;
-import at.favre.lib.crypto.bcrypt.IllegalBCryptFormatException;
-import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.security.PasswordHasher;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
 /**
  * bcrypt with the hashes of Go: version {@code 2a}. The key is the password and a zero byte, of which bcrypt uses the
@@ -18,16 +16,14 @@ import java.util.Arrays;
  * <p>Source: Go, {@code golang.org/x/crypto/bcrypt}.
  */
 final class BcryptHasher implements PasswordHasher {
-    private static final int KEY_BYTES_MAX = 72;
     private static final int SALT_BYTES = 16;
-    private static final BCryptParser PARSER = BCrypt.Version.VERSION_2A.parser;
+    private static final String DIGITS = "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
-    /** The library itself appends the zero byte only to shorter passwords, so this class does it. */
-    private static final BCrypt.Version VERSION = new BCrypt.Version(
-            new byte[] {'2', 'a'}, true, false, KEY_BYTES_MAX, BCrypt.Version.VERSION_2A.formatter, PARSER);
+    /** The groups are the cost, the salt and the checksum. As in Go, the letter of the version has no effect. */
+    private static final Pattern HASH =
+            Pattern.compile("\\$2[abxy]\\$([0+][4-9]|[12]\\d|3[01])\\$([./\\p{Alnum}]{22})([./\\p{Alnum}]{31})");
 
     private final SecureRandom random = new SecureRandom();
-    private final BCrypt.Hasher bcrypt = BCrypt.with(VERSION, random, LongPasswordStrategies.none());
 
     @Override
     public Bytes hash(Bytes password, int cost) {
@@ -38,7 +34,7 @@ final class BcryptHasher implements PasswordHasher {
         random.nextBytes(salt);
         byte[] key = key(password);
         try {
-            return Bytes.wrap(bcrypt.hash(cost, salt, key));
+            return Bytes.utf8(OpenBSDBCrypt.generate("2a", key, salt, cost));
         } finally {
             Arrays.fill(key, (byte) 0);
         }
@@ -46,19 +42,28 @@ final class BcryptHasher implements PasswordHasher {
 
     @Override
     public boolean matches(Bytes password, Bytes hash) {
+        Matcher parts = HASH.matcher(hash.toUtf8());
+        if (!parts.matches()) {
+            return false; // clients can store any bytes as a hash
+        }
+        String canonical = "$2a$" + parts.group(1).replace('+', '0') + "$" + clearUnusedBits(parts.group(2))
+                + clearUnusedBits(parts.group(3));
         byte[] key = key(password);
         try {
-            BCrypt.HashData expected = PARSER.parse(hash.toArray());
-            return MessageDigest.isEqual(
-                    expected.rawHash, bcrypt.hashRaw(expected.cost, expected.rawSalt, key).rawHash);
-        } catch (IllegalBCryptFormatException | RuntimeException e) {
-            return false; // clients can store any bytes as a hash, and the parser does not check the cost
+            return OpenBSDBCrypt.checkPassword(canonical, key);
         } finally {
             Arrays.fill(key, (byte) 0);
         }
     }
 
+    /** Bouncy Castle compares hashes as text, but some generators set the unused bits of the last Base64 digit. */
+    private static String clearUnusedBits(String digits) {
+        int last = digits.length() - 1;
+        int unused = digits.length() * 6 % Byte.SIZE;
+        return digits.substring(0, last) + DIGITS.charAt(DIGITS.indexOf(digits.charAt(last)) & (-1 << unused));
+    }
+
     private static byte[] key(Bytes password) {
-        return Arrays.copyOf(password.toArray(), Math.min(password.length() + 1, KEY_BYTES_MAX));
+        return Arrays.copyOf(password.toArray(), Math.min(password.length(), PASSWORD_BYTES_MAX));
     }
 }

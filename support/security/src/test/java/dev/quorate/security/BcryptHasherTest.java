@@ -28,6 +28,23 @@ class BcryptHasherTest {
     }
 
     @Test
+    void ignoresTheVersionLetterAndUnusedBits() {
+        char[] hash = hasher.hash(Bytes.utf8("secret"), COST).toUtf8().toCharArray();
+        hash[28]++; // the last digit of the salt
+        hash[59]++;
+        for (char version : new char[] {'a', 'b', 'x', 'y'}) {
+            hash[2] = version;
+            Bytes stored = Bytes.utf8(new String(hash));
+            assertThat(hasher.matches(Bytes.utf8("secret"), stored))
+                    .as(stored.toUtf8())
+                    .isTrue();
+            assertThat(hasher.matches(Bytes.utf8("other"), stored))
+                    .as(stored.toUtf8())
+                    .isFalse();
+        }
+    }
+
+    @Test
     void writesHashesInTheFormatOfGo() {
         Bytes hash = hasher.hash(Bytes.utf8("secret"), COST);
         assertThat(hash.toUtf8()).matches("\\$2a\\$04\\$[./A-Za-z0-9]{53}");

@@ -251,7 +251,7 @@ class CertificateTrustTest {
         ClassLoader withoutLibraries = new ClassLoader(getClass().getClassLoader()) {
             @Override
             public Class<?> loadClass(String name) throws ClassNotFoundException {
-                if (name.matches("(org\\.bouncycastle|org\\.jose4j|at\\.favre)\\..*")) {
+                if (name.matches("(org\\.bouncycastle|org\\.jose4j)\\..*")) {
                     throw new ClassNotFoundException(name);
                 }
                 return name.startsWith("dev.quorate.security.") ? define(name) : super.loadClass(name);
