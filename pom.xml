@@ -67,7 +67,7 @@
     <!-- The fast tier, which the profile "full" extends. A phase of "none" leaves a step out. -->
     <test.excludedTags>slow</test.excludedTags>
     <test.tags></test.tags> <!-- -Pfull -Dtest.tags=slow leaves out the tests of the fast tier -->
-    <skipITs>true</skipITs>
+    <black-box.phase>none</black-box.phase>
     <checks.phase>none</checks.phase>
     <assemble.phase>none</assemble.phase>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile> <!-- target/*-reports/*-output.txt -->
@@ -76,7 +76,6 @@
     <assertj.version>3.27.7</assertj.version>
     <aws.version>2.59.7</aws.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <bcrypt.version>0.10.2</bcrypt.version>
     <jose4j.version>0.9.7</jose4j.version>
     <errorprone.version>2.42.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
@@ -114,7 +113,8 @@
     <javadoc.strict>true</javadoc.strict> <!-- whether a warning of javadoc is an error -->
     <!-- Set this to -Xlint:all to see all warnings of a module at once. -->
     <compiler.werror>-Werror</compiler.werror>
-    <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine> <!-- for the JVMs of tests, which run for seconds -->
+    <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.jvm.access}</argLine> <!-- for the JVMs of tests, which run for seconds -->
+    <test.jvm.access></test.jvm.access>
     <!-- Further lint checks to disable, such as ",-classfile". A module that sets this states the reason. -->
     <compiler.lint.off></compiler.lint.off>
     <!-- Directory with the configuration of the static checks. -->
@@ -190,7 +190,6 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId><version>${h2.version}</version></dependency>
-      <dependency><groupId>at.favre.lib</groupId><artifactId>bcrypt</artifactId><version>${bcrypt.version}</version></dependency>
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
@@ -317,8 +316,13 @@
         <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.1</version>
         <executions>
           <execution>
-            <id>build-version</id><phase>initialize</phase><goals><goal>bsh-property</goal></goals>
-            <configuration><source>source(session.getRequest().getMultiModuleProjectDirectory() + "/.mvn/build-version.bsh");</source></configuration>
+            <id>scripts</id><phase>initialize</phase><goals><goal>bsh-property</goal></goals>
+            <configuration>
+              <source>
+                source(session.getRequest().getMultiModuleProjectDirectory() + "/.mvn/build-version.bsh");
+                source(session.getRequest().getMultiModuleProjectDirectory() + "/.mvn/reactor.bsh");
+              </source>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -461,9 +465,17 @@
       <modules><module>checks</module></modules>
       <properties>
         <test.excludedTags></test.excludedTags>
-        <skipITs>false</skipITs>
+        <black-box.phase>integration-test</black-box.phase>
         <checks.phase>verify</checks.phase>
         <assemble.phase>package</assemble.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- RocksDB, JNA and Netty load native code, and protobuf uses sun.misc.Unsafe. Newer JVMs warn unless this is permitted. -->
+      <id>java-24</id>
+      <activation><jdk>[24,)</jdk></activation>
+      <properties>
+        <test.jvm.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.access>
       </properties>
     </profile>
     <profile>
@@ -488,7 +500,7 @@
       <id>named-black-box-tests</id>
       <activation><property><name>it.test</name></property></activation>
       <properties>
-        <skipITs>false</skipITs>
+        <black-box.phase>integration-test</black-box.phase>
         <assemble.phase>package</assemble.phase>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
@@ -498,7 +510,7 @@
       <id>no-tests</id>
       <activation><property><name>skipTests</name><value>true</value></property></activation>
       <properties>
-        <skipITs>true</skipITs>
+        <black-box.phase>none</black-box.phase>
         <assemble.phase>package</assemble.phase>
       </properties>
     </profile>

@@ -110,6 +110,7 @@
           <includes><include>*/src/main/java/**/*.java</include><include>support/*/src/main/java/**/*.java</include><include>addons/*/src/main/java/**/*.java</include><include>dev/measure/bench/src/main/java/**/*.java</include></includes>
           <excludes><exclude>**/module-info.java</exclude></excludes>
           <testIncludes><include>*/src/test/java/**/*.java</include><include>support/*/src/test/java/**/*.java</include><include>addons/*/src/test/java/**/*.java</include><include>dev/measure/bench/src/test/java/**/*.java</include></testIncludes>
+          <useIncrementalCompilation>true</useIncrementalCompilation> <!-- never checks only the edited files -->
           <createMissingPackageInfoClass>false</createMissingPackageInfoClass>
           <compilerArgs combine.self="override">
             <arg>${compiler.werror}</arg>

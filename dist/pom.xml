@@ -61,7 +61,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>libraries</id><phase>prepare-package</phase><goals><goal>copy-dependencies</goal></goals>
+            <id>libraries</id><phase>${assemble.phase}</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/libraries</outputDirectory>

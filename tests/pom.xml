@@ -66,7 +66,7 @@
         </configuration>
         <executions>
           <execution>
-            <id>side-by-side</id><goals><goal>integration-test</goal></goals>
+            <id>side-by-side</id><phase>${black-box.phase}</phase><goals><goal>integration-test</goal></goals>
             <configuration>
               <excludedGroups>alone</excludedGroups>
               <forkCount>3</forkCount>
@@ -74,7 +74,7 @@
             </configuration>
           </execution>
           <execution>
-            <id>alone</id><goals><goal>integration-test</goal><goal>verify</goal></goals> <!-- verify covers both executions -->
+            <id>alone</id><phase>${black-box.phase}</phase><goals><goal>integration-test</goal><goal>verify</goal></goals> <!-- verify covers both executions -->
             <configuration><groups>alone</groups></configuration>
           </execution>
         </executions>

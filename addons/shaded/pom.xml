@@ -76,6 +76,7 @@
                   <excludes>
                     <!-- These describe the original jars, and would mislead the application's own copies and tools. -->
                     <exclude>module-info.class</exclude>
+                    <exclude>META-INF/MANIFEST.MF</exclude> <!-- the transformer still copies the manifest of this module -->
                     <exclude>META-INF/versions/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/proguard/**</exclude>
@@ -94,6 +95,14 @@
                   <artifact>org.webjars.npm:uplot</artifact>
                   <includes><include>**/uPlot.esm.js</include><include>**/uPlot.min.css</include><include>**/LICENSE</include><include>**/pom.properties</include></includes>
                 </filter>
+                <!-- These have the Apache License 2.0, whose text this module already has under the same name. -->
+                <filter><artifact>com.fasterxml.jackson.core:*</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
+                <filter><artifact>com.google.guava:*</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
+                <filter><artifact>dev.quorate:quorate-transport-*</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
+                <filter><artifact>dev.quorate:quorate-wire</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
+                <filter><artifact>io.prometheus:*</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
+                <!-- The jar for x86-64 has the same Maven descriptor. -->
+                <filter><artifact>io.netty:netty-transport-native-epoll:jar:linux-aarch_64</artifact><excludes><exclude>META-INF/maven/**</exclude></excludes></filter>
               </filters>
               <relocations>
                 <relocation><pattern>dev.quorate.transport.grpc</pattern><shadedPattern>dev.quorate.shaded.transport.grpc</shadedPattern></relocation>
@@ -147,7 +156,7 @@
               <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
               <properties><configurationParameters>${test.limits}</configurationParameters></properties>
             </configuration>
-            <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
+            <executions><execution><phase>${black-box.phase}</phase><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
           </plugin>
         </plugins>
       </build>

@@ -11,7 +11,7 @@
     <module.name>dev.quorate.wire</module.name>
     <compiler.lint.off>,-deprecation</compiler.lint.off>
     <!-- The tests of hostile bytes cause many exceptions, whose stack traces would take most of their time -->
-    <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxJavaStackTraceDepth=16</argLine>
+    <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxJavaStackTraceDepth=16 ${test.jvm.access}</argLine>
     <!-- Generated code -->
     <forbidden.excluded>dev/quorate/wire/*pb/**,dev/quorate/wire/peer/**</forbidden.excluded>
   </properties>
@@ -47,6 +47,7 @@
             <configuration>
               <sourceDirectories combine.self="override"><sourceDirectory>../../server/src/main/proto</sourceDirectory></sourceDirectories>
               <javaEnabled>false</javaEnabled>
+              <incrementalCompilation>false</incrementalCompilation> <!-- a descriptor needs all files -->
               <outputDescriptorFile>${project.build.directory}/server.desc</outputDescriptorFile>
             </configuration>
           </execution>
