@@ -22,6 +22,11 @@
     <property name="message" value="This prints null for a failure without a message. Use FailureText.of."/>
   </module>
 
+  <module name="RegexpSingleline">
+    <property name="format" value="@Tag\(&quot;alone&quot;\)$"/>
+    <property name="message" value="This tag makes CI longer. Give the reason in a comment on the same line."/>
+  </module>
+
   <module name="TreeWalker">
     <module name="MethodLength">
       <property name="max" value="70"/>

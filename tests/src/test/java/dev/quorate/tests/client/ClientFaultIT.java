@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
  * until every thread has done all three again. Partitions need network namespaces.
  */
 @Timeout(900)
-@Tag("alone")
+@Tag("alone") // uses network namespaces, and runs 64 client threads
 class ClientFaultIT {
     private static final int THREADS = 64;
     private static final long TTL_SECONDS = 30;

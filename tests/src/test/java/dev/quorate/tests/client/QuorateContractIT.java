@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /** The contract for {@code file:} and {@code http}. */
-@Tag("alone")
+@Tag("alone") // races lock timeouts of milliseconds against the responses of three members
 class QuorateContractIT {
     @Nested
     class H2 extends OnDisk {

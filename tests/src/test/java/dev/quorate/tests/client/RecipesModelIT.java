@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link ModelRun} has the rules. Each fault is drawn once before any is repeated. For longer runs use
  * {@code dev/test/recipes}.
  */
-@Tag("alone")
+@Tag("alone") // its leases and elections expire in real time
 class RecipesModelIT {
     /** Then a new cluster begins, because the model keeps each state. */
     private static final int CLUSTER_ROUNDS_MAX = 12;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * clusters are started with the flags of etcd's static clustering guide, and etcdctl gets all three endpoints. Steps
  * whose output depends on the member that etcdctl selects are left out.
  */
-@Tag("alone")
+@Tag("alone") // attaches a key to a lease of the shortest TTL, and an election would change the output
 class WalkthroughIT {
     /**
      * Steps whose output depends on the selected member or on time, or is complete only if members are asked in turn.

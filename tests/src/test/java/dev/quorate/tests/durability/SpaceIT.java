@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store that has filled its quota, its memory or its disk accepts writes again after a deletion. */
 @Timeout(180)
-@Tag("alone")
+@Tag("alone") // checks Raft terms, which an election on a busy machine would change
 class SpaceIT {
     private static final int MIB = 1 << 20;
     private static final int VALUE_BYTES = 200_000;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code dev/test/crash --surroundings --rounds 200}.
  */
 @EnabledOnOs(OS.LINUX)
-@Tag("alone")
+@Tag("alone") // its clients fill the CPU, and each round needs a minimum number of responses
 class SurroundingsIT {
     private static final List<String> TRANSPORTS = List.of("http", "grpc");
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Invalid settings are rejected with the same exit code and the same message as by real etcd. */
-@Tag("alone")
+@Tag("alone") // some cases listen on fixed ports
 class InvalidSettingsIT {
     private static final Pattern ERROR = Pattern.compile("\"error\":\"((?:[^\"\\\\]|\\\\.)*)\"");
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A client leaks more connections than the member has file descriptors. */
 @Timeout(180)
 @EnabledOnOs(OS.LINUX)
-@Tag("alone")
+@Tag("alone") // the server must free a descriptor within the dial timeout of etcdctl
 class FewDescriptorsIT {
     private static final int DESCRIPTORS = 256;
 

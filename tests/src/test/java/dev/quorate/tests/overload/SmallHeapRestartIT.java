@@ -9,12 +9,10 @@ import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restart of a member whose heap is smaller than a file of its log. */
-@Tag("alone")
 class SmallHeapRestartIT {
     private static final int PUTS = 500;
     private static final int VALUE_BYTES = 100_000;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One short scenario for each log. {@code dev/test/soak} runs the other scenarios, and longer ones. */
-@Tag("alone")
+@Tag("alone") // uses network namespaces, and fills the CPU
 class SoakIT {
     private static final String SETTINGS = "members=3 from=quorate engine=mixed transport=http autopilot=true auth=true"
             + " mtls=true bucket=true quotas=true auto-compaction=false heap=128 election-timeout=1000";

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that connect to a TLS port and send nothing. They must not lock out others. */
-@Tag("alone")
+@Tag("alone") // must open all connections before the first ones time out
 class SilentConnectionsIT {
     /** Exceeds the server's limit of silent connections. */
     private static final int CONNECTIONS = 4_300;

@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *   <li>server reflection, which etcd does not offer.
  * </ul>
  */
-@Tag("alone")
+@Tag("alone") // fills the CPU with two servers that never wait for a disk
 class DifferentialIT {
     /** File system in memory, so that tests do not wait for a disk. */
     private static final File MEMORY = new File("/dev/shm");
