@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs simulations of cores. {@code dev/test/simulate} runs more seeds. */
+@Tag("simulation")
 final class SimulationTest {
     private static final int EVENTS = 20_000;
 

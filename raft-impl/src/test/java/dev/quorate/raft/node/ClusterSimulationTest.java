@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs simulations of whole nodes. {@code dev/test/simulate} runs more seeds. */
+@Tag("simulation")
 final class ClusterSimulationTest {
     private static final int EVENTS = 20_000;
     private static final int SEEDS = 10;

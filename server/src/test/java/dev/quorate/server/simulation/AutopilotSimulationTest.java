@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Short simulations of the autopilot. {@code dev/test/simulate --profile autopilot} runs more seeds. */
+@Tag("simulation")
 final class AutopilotSimulationTest {
     private static final int SEEDS = 10;
     private static final int SEEDS_MAX = 300;

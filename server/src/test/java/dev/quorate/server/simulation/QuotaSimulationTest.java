@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Simulations of three members with {@link QuotaClients}. {@code -Dquota.seeds=N} runs more seeds. */
 @Tag("slow")
+@Tag("simulation")
 final class QuotaSimulationTest {
     @Test
     void keepsThePromisesOfTheManualUnderFaults() {

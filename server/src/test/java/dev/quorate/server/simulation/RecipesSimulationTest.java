@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Short simulations of the library's recipes. {@code dev/test/simulate --profile recipes} runs more seeds. */
+@Tag("simulation")
 final class RecipesSimulationTest {
     private static final int SEEDS = 6;
     private static final int SEEDS_MAX = 60;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * Short simulations of complete members. {@code dev/test/simulate --profile server} runs more seeds, and each of them
  * twice.
  */
+@Tag("simulation")
 final class ServerSimulationTest {
     private static final int EVENTS = 20_000;
 

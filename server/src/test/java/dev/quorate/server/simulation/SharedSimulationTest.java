@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("simulation")
 final class SharedSimulationTest {
     @Test
     void findsNoViolationWithOneSeed() {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Short simulations of space management. {@code dev/test/simulate --profile space} runs more seeds. */
+@Tag("simulation")
 final class SpaceSimulationTest {
     private static final int SEEDS = 6;
 
