@@ -18,7 +18,6 @@ import dev.quorate.api.model.LeaderResponse;
 import dev.quorate.api.model.ProclaimResponse;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
-import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.ResignResponse;
 import dev.quorate.api.model.TxnRequest;
@@ -53,19 +52,15 @@ final class ElectionService implements Elections {
         CompletableFuture<CampaignResponse> result = new CompletableFuture<>();
         queue.leaseOrNew(lease)
                 .thenCompose(granted -> enterQueue(name, granted, value, result))
-                .whenComplete((response, failure) -> {
+                .whenComplete((answered, failure) -> {
                     if (failure != null) {
                         result.completeExceptionally(KeyQueue.toClientError(failure));
-                    } else if (!result.complete(response)) {
-                        // The caller cancelled the campaign just before it was won.
-                        executeIfOwner(
-                                response.leader(), deletion(response.leader().key()));
                     }
                 });
         return result;
     }
 
-    private CompletableFuture<CampaignResponse> enterQueue(
+    private CompletableFuture<Void> enterQueue(
             Bytes name, long lease, Bytes value, CompletableFuture<CampaignResponse> result) {
         Bytes key = KeyQueue.key(name, lease);
         TxnRequest enter = new TxnRequest(
@@ -73,32 +68,36 @@ final class ElectionService implements Elections {
                 List.of(PutRequest.of(key, value).withLease(lease)),
                 List.of(RangeRequest.of(key)));
         return kv.txn(enter).thenCompose(entered -> {
-            KeyValue present = entered.succeeded()
-                    ? null
-                    : ((RangeResponse) entered.responses().get(0)).kvs().get(0);
-            long createRevision = present == null ? entered.header().revision() : present.createRevision();
+            KeyValue present = KeyQueue.existingKey(entered);
+            QueuePlace place = queue.placeOf(name, key, entered);
+            long createRevision = place.createRevision;
             Leader leader = new Leader(name, key, createRevision, lease);
             CompletableFuture<?> proclaimed = present == null || present.value().equals(value)
                     ? CompletableFuture.completedFuture(null)
-                    : replaceValue(leader, value);
+                    : replaceValue(leader, value, place);
             return proclaimed
                     .thenCompose(done -> queue.awaitTurn(name, createRevision - 1, result))
                     .thenCompose(turn -> queue.requireKey(key, createRevision, EtcdError.ELECTION_NOT_LEADER, result))
                     .whenComplete((turn, failure) -> {
                         if (failure != null && result.isDone()) {
-                            executeIfOwner(leader, deletion(key));
+                            place.leave();
                         }
                     })
-                    .thenApply(turn -> new CampaignResponse(entered.header(), leader));
+                    .thenCompose(turn -> place.protect(EtcdError.ELECTION_NOT_LEADER, result))
+                    .thenRun(() -> {
+                        if (!result.complete(new CampaignResponse(entered.header(), leader))) {
+                            place.leave(); // the caller cancelled the campaign just before it was won
+                        }
+                    });
         });
     }
 
-    private CompletableFuture<TxnResponse> replaceValue(Leader leader, Bytes value) {
+    private CompletableFuture<TxnResponse> replaceValue(Leader leader, Bytes value, QueuePlace place) {
         return executeIfOwner(leader, PutRequest.of(leader.key(), value).withLease(leader.lease()))
                 .thenCompose(ElectionService::requireLeader)
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        executeIfOwner(leader, deletion(leader.key()));
+                        place.leave();
                     }
                 });
     }

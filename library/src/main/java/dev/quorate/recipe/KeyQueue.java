@@ -10,6 +10,7 @@ import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.LeaseGrantResponse;
 import dev.quorate.api.model.RangeRequest;
@@ -17,6 +18,7 @@ import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.SortOrder;
 import dev.quorate.api.model.SortTarget;
+import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.problem.QuotaReport;
@@ -24,6 +26,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Queue of participants, the base of locks and elections. Each participant creates a key under a common prefix. The
@@ -40,12 +43,26 @@ public final class KeyQueue {
     private final Watches watches;
     private final Leases leases;
     private final Recipes.Delays delays;
+    private final QueuePlace.Created created;
 
-    KeyQueue(Kv kv, Watches watches, Leases leases, Recipes.Delays delays) {
+    KeyQueue(Kv kv, Watches watches, Leases leases, Recipes.Delays delays, QueuePlace.Created created) {
         this.kv = kv;
         this.watches = watches;
         this.leases = leases;
         this.delays = delays;
+        this.created = created;
+    }
+
+    /** Returns the place of a call, from the transaction that has either created its key or read it. */
+    QueuePlace placeOf(Bytes name, Bytes key, TxnResponse entered) {
+        return new QueuePlace(
+                kv, created, name, key, existingKey(entered), entered.header().revision());
+    }
+
+    static @Nullable KeyValue existingKey(TxnResponse entered) {
+        return entered.succeeded()
+                ? null
+                : ((RangeResponse) entered.responses().get(0)).kvs().get(0);
     }
 
     static Bytes prefix(Bytes name) {
@@ -115,7 +132,7 @@ public final class KeyQueue {
 
     /**
      * Retries a read while the member is unavailable, as after a loss in the database. Fails at once when {@code until}
-     * completes, because a late deletion of the caller's key could hit a retry that has adopted it.
+     * completes, so that a cancelled call leaves the queue at once.
      */
     private CompletableFuture<RangeResponse> read(RangeRequest request, CompletableFuture<?> until) {
         CompletableFuture<RangeResponse> result = new CompletableFuture<>();

@@ -15,8 +15,8 @@ import dev.quorate.api.model.LockResponse;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.TxnRequest;
-import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.model.UnlockResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,17 +41,15 @@ final class LockService implements Locks {
         CompletableFuture<LockResponse> answer = new CompletableFuture<>();
         queue.leaseOrNew(lease)
                 .thenCompose(granted -> acquire(name, granted, answer))
-                .whenComplete((response, failure) -> {
+                .whenComplete((answered, failure) -> {
                     if (failure != null) {
                         answer.completeExceptionally(KeyQueue.toClientError(failure));
-                    } else if (!answer.complete(response)) {
-                        deleteKey(response.key()); // the caller cancelled the request just before the lock was acquired
                     }
                 });
         return answer;
     }
 
-    private CompletableFuture<LockResponse> acquire(Bytes name, long lease, CompletableFuture<LockResponse> answer) {
+    private CompletableFuture<Void> acquire(Bytes name, long lease, CompletableFuture<LockResponse> answer) {
         Bytes key = KeyQueue.key(name, lease);
         RangeRequest owner = KeyQueue.first(name);
         TxnRequest enter = new TxnRequest(
@@ -59,41 +57,37 @@ final class LockService implements Locks {
                 List.of(PutRequest.of(key, Bytes.EMPTY).withLease(lease), owner),
                 List.of(RangeRequest.of(key), owner));
         return kv.txn(enter).thenCompose(entered -> {
-            long createRevision = entered.succeeded()
-                    ? entered.header().revision()
-                    : range(entered, 0).kvs().get(0).createRevision();
-            RangeResponse first = range(entered, 1);
-            if (first.kvs().isEmpty() || first.kvs().get(0).createRevision() == createRevision) {
-                return CompletableFuture.completedFuture(new LockResponse(entered.header(), key));
-            }
-            return awaitOwnership(name, key, createRevision, answer);
+            QueuePlace place = queue.placeOf(name, key, entered);
+            RangeResponse first = (RangeResponse) entered.responses().get(1);
+            CompletableFuture<ResponseHeader> turn =
+                    first.kvs().isEmpty() || first.kvs().get(0).createRevision() == place.createRevision
+                            ? CompletableFuture.completedFuture(entered.header())
+                            : awaitOwnership(name, place, answer);
+            return turn.thenCompose(header -> place.protect(EtcdError.MUTEX_SESSION_EXPIRED, answer)
+                    .thenRun(() -> {
+                        if (!answer.complete(new LockResponse(header, key))) {
+                            place.leave(); // the caller cancelled the request just before the lock was acquired
+                        }
+                    }));
         });
     }
 
-    private CompletableFuture<LockResponse> awaitOwnership(
-            Bytes name, Bytes key, long createRevision, CompletableFuture<LockResponse> answer) {
-        return queue.awaitTurn(name, createRevision - 1, answer)
-                .thenCompose(turn -> queue.requireKey(key, createRevision, EtcdError.MUTEX_SESSION_EXPIRED, answer))
+    private CompletableFuture<ResponseHeader> awaitOwnership(
+            Bytes name, QueuePlace place, CompletableFuture<LockResponse> answer) {
+        return queue.awaitTurn(name, place.createRevision - 1, answer)
+                .thenCompose(turn ->
+                        queue.requireKey(place.key, place.createRevision, EtcdError.MUTEX_SESSION_EXPIRED, answer))
                 .whenComplete((header, failure) -> {
                     if (failure != null && !leavesKey(EtcdException.causeOf(failure))) {
-                        deleteKey(key);
+                        place.leave();
                     }
-                })
-                .thenApply(header -> new LockResponse(header, key));
+                });
     }
 
     /** After these failures, the key may belong to a retry of the client. */
     private static boolean leavesKey(Throwable failure) {
         return failure instanceof EtcdException known
                 && (known.is(EtcdError.STOPPED) || known.is(EtcdError.MUTEX_SESSION_EXPIRED));
-    }
-
-    private void deleteKey(Bytes key) {
-        kv.deleteRange(DeleteRangeRequest.of(KeyRange.single(key)));
-    }
-
-    private static RangeResponse range(TxnResponse txn, int index) {
-        return (RangeResponse) txn.responses().get(index);
     }
 
     @Override

@@ -12,7 +12,23 @@ import org.apiguardian.api.API;
 
 /** Services that are built on keys, watches and leases. */
 @API(status = API.Status.INTERNAL)
-public record Recipes(Locks locks, Elections elections) {
+public final class Recipes {
+    private final Delays delays;
+    private final FaultHandler faults;
+    private final QueuePlace.Created created;
+    private final Locks locks;
+    private final Elections elections;
+
+    private Recipes(
+            Kv kv, Watches watches, Leases leases, Delays delays, FaultHandler faults, QueuePlace.Created created) {
+        this.delays = delays;
+        this.faults = faults;
+        this.created = created;
+        KeyQueue queue = new KeyQueue(kv, watches, leases, delays, created);
+        locks = new LockService(kv, queue);
+        elections = new ElectionService(kv, watches, queue, faults);
+    }
+
     /** Timer for the pauses between retries. */
     @API(status = API.Status.INTERNAL)
     public interface Delays {
@@ -27,7 +43,19 @@ public record Recipes(Locks locks, Elections elections) {
      * @param faults receives exceptions from election observers
      */
     public static Recipes of(Kv kv, Watches watches, Leases leases, Delays delays, FaultHandler faults) {
-        KeyQueue queue = new KeyQueue(kv, watches, leases, delays);
-        return new Recipes(new LockService(kv, queue), new ElectionService(kv, watches, queue, faults));
+        return new Recipes(kv, watches, leases, delays, faults, new QueuePlace.Created());
+    }
+
+    /** Returns the services of the same member for another caller. */
+    public Recipes on(Kv kv, Watches watches, Leases leases) {
+        return new Recipes(kv, watches, leases, delays, faults, created);
+    }
+
+    public Locks locks() {
+        return locks;
+    }
+
+    public Elections elections() {
+        return elections;
     }
 }

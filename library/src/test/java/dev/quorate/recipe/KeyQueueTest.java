@@ -52,7 +52,8 @@ class KeyQueueTest {
                 return stream;
             },
             fake(Leases.class, argument -> grant((LeaseGrantRequest) argument)),
-            millis -> new CompletableFuture<>());
+            millis -> new CompletableFuture<>(),
+            new QueuePlace.Created());
 
     @Test
     void predecessorsThatLeaveAtOnceDoNotDeepenTheStack() {
@@ -66,8 +67,12 @@ class KeyQueueTest {
                 store.delete(key);
             });
         }
-        KeyQueue leaving =
-                new KeyQueue(store.services.kv(), store.services.watches(), store.services.leases(), store::after);
+        KeyQueue leaving = new KeyQueue(
+                store.services.kv(),
+                store.services.watches(),
+                store.services.leases(),
+                store::after,
+                new QueuePlace.Created());
         assertThat(leaving.awaitTurn(NAME, 20, cancelled)).isCompleted();
         assertThat(depths.get(19)).isEqualTo(depths.get(5));
     }

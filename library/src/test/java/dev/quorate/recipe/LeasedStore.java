@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.model.Compare;
+import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.DeleteRangeResponse;
@@ -187,6 +188,10 @@ public final class LeasedStore implements Scheduler {
         boolean holds = request.compares().stream().allMatch(this::holds);
         List<ResponseOp> responses = new ArrayList<>();
         for (RequestOp op : holds ? request.success() : request.failure()) {
+            if (op instanceof TxnRequest nested) {
+                responses.add(txn(nested));
+                continue;
+            }
             responses.add(
                     op instanceof PutRequest put
                             ? put(put)
@@ -195,8 +200,13 @@ public final class LeasedStore implements Scheduler {
         return new TxnResponse(header(), holds, responses);
     }
 
-    /** Claims ask whether keys are absent, the same, or unchanged. */
+    /** Claims ask whether keys are absent, the same, or unchanged. A waiter also asks whether it is first. */
     private boolean holds(Compare compare) {
+        if (compare.target() == CompareTarget.CREATE && compare.result() == CompareResult.GREATER) {
+            return keys.values().stream()
+                    .filter(key -> compare.range().contains(key.key()))
+                    .allMatch(key -> key.createRevision() > compare.number());
+        }
         KeyValue found = keys.get(compare.range().key());
         if (compare.target() == CompareTarget.CREATE && compare.number() != 0) {
             return found != null && found.createRevision() == compare.number();

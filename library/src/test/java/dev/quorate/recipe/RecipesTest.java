@@ -7,7 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Elections;
+import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.LeaderResponse;
+import dev.quorate.api.model.TxnRequest;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +33,7 @@ class RecipesTest {
     private final Recipes recipes = Recipes.of(
             store.services.kv(), store.services.watches(), store.services.leases(), store::after, observed::add);
     private final boolean election;
+    private CompletableFuture<?> connection = CompletableFuture.completedFuture(null); // of the other member
 
     RecipesTest(boolean election) {
         this.election = election;
@@ -40,10 +45,29 @@ class RecipesTest {
     }
 
     private CompletableFuture<?> enter(long lease) {
+        return enter(recipes, lease);
+    }
+
+    /** Returns a member whose calls wait for its connection. */
+    private Recipes otherMember() {
+        Kv kv = store.services.kv();
+        Kv delayed = (Kv) Proxy.newProxyInstance(
+                Kv.class.getClassLoader(),
+                new Class<?>[] {Kv.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "txn" -> connection.thenCompose(up -> kv.txn((TxnRequest) arguments[0]));
+                    case "deleteRange" ->
+                        connection.thenCompose(up -> kv.deleteRange((DeleteRangeRequest) arguments[0]));
+                    default -> method.invoke(kv, arguments);
+                });
+        return Recipes.of(delayed, store.services.watches(), store.services.leases(), store::after, observed::add);
+    }
+
+    private CompletableFuture<?> enter(Recipes member, long lease) {
         store.leases.add(lease);
         return election
-                ? recipes.elections().campaign(NAME, lease, NAME)
-                : recipes.locks().lock(NAME, lease);
+                ? member.elections().campaign(NAME, lease, NAME)
+                : member.locks().lock(NAME, lease);
     }
 
     private Elections.Observation observe() {
@@ -175,5 +199,44 @@ class RecipesTest {
         assertThat(store.calls).isZero();
         assertThat(store.isIdle()).isTrue();
         assertThat(observed).containsExactly(1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDelayedCancelledCallLeavesTheKeyOfARetryThatHasWon(boolean entered) {
+        connection = entered ? connection : new CompletableFuture<>();
+        CompletableFuture<?> cancelled = enter(otherMember(), 2);
+        connection = entered ? new CompletableFuture<>() : connection;
+        cancelled.cancel(false);
+        CompletableFuture<?> retry = enter(2);
+        CompletableFuture<?> third = enter(3);
+        store.delete(key(1));
+        assertThat(retry).isCompleted();
+        connection.complete(null);
+        assertThat(third).isNotDone();
+        assertThat(store.keys).containsOnlyKeys(key(2), key(3));
+    }
+
+    @Test
+    void aCancelledCallThatIsFirstDeletesTheKeyThatItHasCreated() {
+        store.delete(key(1));
+        connection = new CompletableFuture<>();
+        enter(otherMember(), 2).cancel(false);
+        connection.complete(null);
+        assertThat(store.keys).isEmpty();
+    }
+
+    @Test
+    void aCancelledRetryThatStillWaitsLeavesTheQueue() {
+        enter(otherMember(), 2);
+        enter(2).cancel(false);
+        assertThat(store.keys).containsOnlyKeys(key(1));
+    }
+
+    @Test
+    void aRepeatedCallOnTheSameMemberWritesNothing() {
+        long before = store.revision;
+        assertThat(enter(1)).isCompleted();
+        assertThat(store.revision).isEqualTo(before);
     }
 }

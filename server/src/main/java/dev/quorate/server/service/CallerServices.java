@@ -58,7 +58,7 @@ final class CallerServices implements Services {
     }
 
     private Recipes recipes() {
-        return Recipes.of(kv, watches(), leases(), all.delays::afterMillis, all.faults());
+        return all.recipes.on(kv, watches(), leases());
     }
 
     @Override
