@@ -38,6 +38,8 @@ final class DirectoryExpiry {
     /** Calls of {@link #receive} that are not served yet. The first caller serves all. */
     private final AtomicInteger signals = new AtomicInteger(1);
 
+    private boolean refused; // whether a watcher was canceled as compacted; used by one drain at a time
+
     private DirectoryExpiry(Delegate store) {
         this.store = store;
         stream = store.watches().open(this::receive);
@@ -69,7 +71,9 @@ final class DirectoryExpiry {
             served = signals.get();
             for (WatchResponse response = stream.poll(); response != null; response = stream.poll()) {
                 if (response.compactRevision() > 0) {
-                    subscribe(response.compactRevision());
+                    // The first start may lie in the gap of a jump, and no response says where that gap begins.
+                    subscribe(refused ? response.compactRevision() : 1);
+                    refused = true;
                 }
                 for (Event event : response.events()) {
                     NodePath directory = expiredBy(event);

@@ -8,6 +8,7 @@ import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.memory.WatchMemory;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.RangeResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
@@ -72,12 +73,20 @@ public final class NodeWatch implements AutoCloseable {
             if (from > revision) {
                 return CompletableFuture.completedFuture(watch);
             }
-            return kv.range(Place.revisionOnly().toBuilder().revision(from).build())
+            // The first revision that a jump has skipped cannot be read, but a watch may start there.
+            return readAt(kv, from)
+                    .exceptionallyCompose(failure -> isCompacted(failure) && from > 1
+                            ? readAt(kv, from - 1)
+                            : CompletableFuture.failedFuture(failure))
                     .thenApply(retained -> watch)
                     .exceptionallyCompose(failure -> isCompacted(failure)
                             ? search.next().thenApply(never -> watch) // fails, and names the first retained revision
                             : CompletableFuture.failedFuture(failure));
         });
+    }
+
+    private static CompletableFuture<RangeResponse> readAt(Kv kv, long revision) {
+        return kv.range(Place.revisionOnly().toBuilder().revision(revision).build());
     }
 
     static boolean isCompacted(Throwable failure) {
