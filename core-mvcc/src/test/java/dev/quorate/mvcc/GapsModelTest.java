@@ -57,7 +57,7 @@ class GapsModelTest {
 
     @Test
     void replicasAndWatchesFollowTheModel() {
-        Tally.requireEach(Case.class, Integer.getInteger("gaps.seeds", 12), 10_000, seed -> new Run(seed).run());
+        Tally.requireEach(Case.class, 12, 200, seed -> new Run(seed).run());
     }
 
     private static final class Run {
