@@ -1,18 +1,7 @@
 # shellcheck shell=bash
 # Functions for the scripts that run a real kube-apiserver on loopback. Their files go to the current folder.
-fail() {
-  echo "FAILED: $*" >&2
-  tail -n 10 -- response log-* >&2 || true
-  exit 1
-}
-port() { python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'; }
-await() {
-  local end=$((SECONDS + 180))
-  until "$@"; do
-    ((SECONDS < end)) || fail "timed out: $*"
-    sleep 0.5
-  done
-}
+# shellcheck source=dev/test/loopback.sh
+. "${BASH_SOURCE[0]%/*}/loopback.sh"
 # answers STATUS METHOD PATH [BODY]
 answers() {
   local type=application/json

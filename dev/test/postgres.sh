@@ -8,7 +8,7 @@ postgres_run() ( # PROGRAM ARGUMENT...
   ((EUID)) || user=(setpriv --reuid=nobody --regid=65534 --clear-groups) # the server refuses to run as root
   cd "$postgres_folder" && "${user[@]}" env -i PATH="$PATH" LC_ALL=C PGDATA="$postgres_folder/data" "$QUORATE_TEST_POSTGRES/$1" "${@:2}"
 )
-postgres_sql() { postgres_run psql -XAtq -c "$1" "postgres://postgres:$postgres_password@127.0.0.1:$postgres_port/postgres"; }
+postgres_sql() { postgres_run psql -XAtq -c "$1" "postgres://postgres:$postgres_password@127.0.0.1:$postgres_port/${2-postgres}"; }
 start_postgres() { postgres_run pg_ctl start --silent --log=log -o "-h 127.0.0.1 -p $postgres_port -k '' -c shared_buffers=32MB"; }
 crash_postgres() { postgres_run pg_ctl stop --silent --mode=immediate; }
 
