@@ -44,6 +44,7 @@ public final class AuthStore implements AuthCommand.Target {
     private volatile AuthState state;
 
     private volatile long nextRevisionMin; // 0 unless the log can lose entries
+    private volatile long tokenRevisionMin;
 
     /**
      * Reads users and roles from storage.
@@ -133,6 +134,16 @@ public final class AuthStore implements AuthCommand.Target {
     /** Returns whether an auth revision above the current one may be from lost entries. Thread-safe. */
     public boolean skipsRevisions() {
         return nextRevisionMin != 0;
+    }
+
+    /** Revokes the JWTs below an auth revision. Calls for administrators accept those that are merely outdated. */
+    public void revokeBelow(long revision) {
+        tokenRevisionMin = revision;
+    }
+
+    /** Returns whether the JWTs of an auth revision are revoked. Thread-safe. */
+    public boolean isRevoked(long revision) {
+        return Long.compareUnsigned(revision, tokenRevisionMin) < 0;
     }
 
     private void commitRevision(WriteBatch batch) {

@@ -96,7 +96,8 @@ public final class Authenticator {
 
     /** The caller has waited for the log, so a JWT that is still ahead is from a login that the log has lost. */
     private Identity validSigned(@Nullable Identity signed) {
-        return valid(auth.skipsRevisions() && isAhead(signed) ? null : signed);
+        boolean lost = auth.skipsRevisions() && isAhead(signed);
+        return valid(signed == null || lost || auth.isRevoked(signed.revision()) ? null : signed);
     }
 
     private boolean isAhead(@Nullable Identity signed) {

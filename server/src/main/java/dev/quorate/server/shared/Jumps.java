@@ -45,6 +45,7 @@ final class Jumps {
         if (raises) {
             lastRaise = lastJump;
             raiseTo(lastRaise, context);
+            state.auth().revokeBelow(lastRaise);
         } else {
             keys.jump(lastJump);
         }
@@ -91,5 +92,6 @@ final class Jumps {
         lastJump = extension.hasMore() ? extension.number() : 0;
         lastRaise = extension.hasMore() ? extension.number() : 0;
         state.auth().skipTo(lastJump);
+        state.auth().revokeBelow(lastRaise);
     }
 }

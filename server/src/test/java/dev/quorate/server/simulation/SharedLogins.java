@@ -112,11 +112,7 @@ final class SharedLogins extends SharedScript {
         database.restore(backup);
         replenish();
         awaitService();
-        // As in etcd, calls for administrators accept a JWT of an earlier auth revision, so a lift ends this
-        // protection.
-        world.require(
-                witnessed || world.fails(any().services().as(lost).auth().roleAdd("lost")),
-                "a lost login cannot administer");
+        requireNoAdministration(lost);
         if (world.dice(2) == 0) {
             awaitSnapshots(2);
             replaceAll();
@@ -126,8 +122,19 @@ final class SharedLogins extends SharedScript {
             requireAccess(lost, false, "a lost login has no access");
             world.get(change % 2 == 0 ? auth().roleAdd("other") : auth().roleDelete("other"));
         }
+        // As in etcd, calls for administrators accept an outdated JWT, so now only a raise rejects it.
+        world.get(world.clients.discardHistory(any()));
+        awaitSnapshots(2);
+        requireNoAdministration(lost);
+        replaceAll();
+        awaitService();
+        requireNoAdministration(lost);
         requireAccess(logIn("ops"), true, "a login works on all instances");
         world.get(auth().userDelete("ops"));
         disable();
+    }
+
+    private void requireNoAdministration(Caller lost) {
+        world.require(world.fails(any().services().as(lost).auth().roleAdd("lost")), "a lost login cannot administer");
     }
 }
