@@ -22,7 +22,7 @@ final class DiscardHistoryCommand {
                         database, so that no client keeps a lost write in its cache.
 
                         It deletes all earlier versions of the keys, ends all watches as compacted, and outdates all JWTs.
-                        Keys, leases and locks stay. It needs the role root.\
+                        Keys, leases and locks stay. It needs the role root. After a timeout, it may still take effect.\
                         """)
                 .runs(DiscardHistoryCommand::run);
     }
