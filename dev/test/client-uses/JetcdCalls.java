@@ -10,13 +10,17 @@ import java.util.Map;
 import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
 
-/** Makes calls with jetcd, and retries none of them. The class Library in calls.py describes the input and output. */
+/** Makes calls with jetcd. The class Library in calls.py describes the input and output. */
 record JetcdCalls(Client client, String id, ByteSequence key, CompletableFuture<Void> released) {
     private static final int TTL_SECONDS = 60;
 
     public static void main(String[] endpoints) {
         Map<String, JetcdCalls> calls = new HashMap<>();
-        try (Client client = Client.builder().endpoints(endpoints).build();
+        // A rollout can move a waiting lock call once per server, but jetcd retries only twice by default.
+        try (Client client = Client.builder()
+                        .endpoints(endpoints)
+                        .retryMaxAttempts(endpoints.length)
+                        .build();
                 Scanner input = new Scanner(System.in, UTF_8)) {
             while (input.hasNext()) {
                 String id = input.next();
