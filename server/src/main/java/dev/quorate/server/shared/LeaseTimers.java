@@ -36,11 +36,13 @@ final class LeaseTimers {
     private LeaseAges ages = new LeaseAges();
     private long markIndex; // was applied at markNanos; no time since then is in the log
     private long markNanos;
+    private long caughtUpNanos; // the timers already exclude the stalls before this time
 
     LeaseTimers(Lessor lessor, Clock clock, LongSupplier appliedIndex) {
         this.lessor = lessor;
         this.clock = clock;
         this.appliedIndex = appliedIndex;
+        caughtUpNanos = clock.monotonicNanos();
     }
 
     LeaseAges ages() {
@@ -106,6 +108,7 @@ final class LeaseTimers {
             ages.stall(index);
         }
         mark(index);
+        caughtUpNanos = markNanos;
         discard();
         if (lessor.isPrimary()) {
             lessor.prolong(clock.monotonicNanos(), ages::remainingMillis);
@@ -146,8 +149,9 @@ final class LeaseTimers {
             discard(); // the lessor returns overdue leases again
         }
         if (stalledNanos > 0) {
-            markNanos += Math.min(stalledNanos, clock.monotonicNanos() - markNanos);
-            lessor.extend(clock.monotonicNanos(), stalledNanos);
+            long now = clock.monotonicNanos();
+            markNanos += Math.min(stalledNanos, now - markNanos);
+            lessor.extend(now, Math.min(stalledNanos, now - caughtUpNanos));
         }
         if (grace && lessor.size() > 0) {
             giveGrace();

@@ -79,6 +79,7 @@ final class Participant implements SnapshotLoader.Host {
     private long outageNanos; // of an outage that the next batch logs, to give the leases time on all instances
     private long sentOutageNanos; // of the one in the open batch
     private long appendedTerm; // after the last own append that has succeeded
+    private boolean led; // in that term
 
     Participant(
             long self, SharedConsensus.Ports ports, LogOptions options, Loop loop, Outbox outbox, PendingReads reads) {
@@ -341,12 +342,15 @@ final class Participant implements SnapshotLoader.Host {
             // A new leader may not have seen the outage. If the leader has kept writing, only this instance was
             // disconnected.
             boolean leaderFailed = fold.term != appendedTerm || presence.isLeaderSilent(loop.now());
-            if (isServing() && (leads() || (leaderFailed && appends.failure() != null))) {
+            // A stall can cause a takeover, and the successor has then waited only since its claim.
+            boolean deposed = led && attachment.format() > 1;
+            if (isServing() && (leads() || deposed || (leaderFailed && appends.failure() != null))) {
                 outageNanos = Math.max(outageNanos, tookNanos);
             }
             presence.excuseAll(loop.now());
         }
         appendedTerm = fold.term;
+        led = leads();
         long stalledNanos = outage || appends.failure() != null ? Math.max(1, tookNanos) : 0;
         appendDue = isServing() && replica.appended(stalledNanos, outage && attachment.format() == 1, leads());
         appendDueNanos = loop.now() + heartbeatNanos();
