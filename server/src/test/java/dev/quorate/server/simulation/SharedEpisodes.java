@@ -67,6 +67,7 @@ final class SharedEpisodes extends SharedScript {
         RETURN_TO_A_FROZEN_INSTANCE(2),
         DISCARDED_HISTORY(2),
         LATE_WITNESSES(2),
+        SLOW_DISPATCHER(2),
         TRUNCATED_WITNESS(2),
         TRUNCATION_ACROSS_A_RESTART(2),
         SHORT_STALLS(2),
@@ -103,12 +104,16 @@ final class SharedEpisodes extends SharedScript {
         awaitService();
     }
 
-    String run(int events) {
+    /** @param only the name of the only kind of episodes; empty for all kinds */
+    String run(int events, String only) {
         while (world.events() < 3L * events) { // a call takes about three
-            play(world.oneOf(
-                    world.dice(3) == 0
-                            ? List.of(Episode.TURMOIL, Episode.TURMOIL_WITH_LOSSES)
-                            : List.of(Episode.values())));
+            play(
+                    !only.isEmpty()
+                            ? Episode.valueOf(only)
+                            : world.oneOf(
+                                    world.dice(3) == 0
+                                            ? List.of(Episode.TURMOIL, Episode.TURMOIL_WITH_LOSSES)
+                                            : List.of(Episode.values())));
         }
         return world.summary();
     }
@@ -157,6 +162,7 @@ final class SharedEpisodes extends SharedScript {
             case RETURN_TO_A_FROZEN_INSTANCE -> restores.returnToFrozenInstance();
             case DISCARDED_HISTORY -> restores.discardHistory();
             case LATE_WITNESSES -> restores.wakeWitnessesLate();
+            case SLOW_DISPATCHER -> restores.delayDispatcher();
             case TRUNCATED_WITNESS -> restores.truncateWitness();
             case TRUNCATION_ACROSS_A_RESTART -> restarts.truncateSleeper();
             case SHORT_STALLS -> stalls.repeat(false);

@@ -62,6 +62,8 @@ final class SharedInstance {
     State state;
     /** Whether it adds another role than the log says. */
     boolean writesWrongly;
+    /** False while the thread of the watches gets no time. */
+    boolean dispatches = true;
     /** Why a small heap has ended its startup. */
     String refusal = "";
 
@@ -270,11 +272,11 @@ final class SharedInstance {
                 "all instances have the same keys after the same row",
                 this,
                 common);
-        if (!state.equals(common) && published) {
+        if (!state.equals(common) && log.ready().isDone()) {
             reloadedAt = Math.min(reloadedAt, state.revision);
         }
         adopt(common); // it may have loaded a snapshot
-        if (world.dice(3) == 0) {
+        if (dispatches && world.dice(3) == 0) {
             member.dispatchWatchEvents();
         }
         for (ProblemCode code : NEED_A_CAUSE) {

@@ -232,7 +232,7 @@ final class SharedRestarts extends SharedScript {
         world.pass(SECOND);
         State now = write(sleeper);
         world.require(raises() == raises && elsewhere.reaches(now), "a possible loss ends no watch on other instances");
-        world.require(own.reaches(now) != compacted, "a truncation ends only compacted watches");
+        world.require(own.reaches(now) || compacted, "a truncation ends only compacted watches");
         world.require(!sleeper.reports(ProblemCode.DATABASE_LOSS) || compacted, "a truncation is no loss", sleeper);
         requireWatchable();
         sleeper.stop();

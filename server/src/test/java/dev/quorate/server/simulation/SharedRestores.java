@@ -130,6 +130,24 @@ final class SharedRestores extends SharedScript {
         witnesses.forEach(SharedInstance::kill);
     }
 
+    /** A witness applies the jump and later writes before its watches learn of the loss. */
+    void delayDispatcher() {
+        SharedInstance witness = any();
+        SharedWatcher watcher = world.clients.follow(keepHistory()).on(witness);
+        world.require(watcher.reaches(write(witness)), "a lossless event ends no watch");
+        Tables backup = database.primary.backup();
+        world.require(watcher.reaches(write(witness)), "a lossless event ends no watch");
+        witness.dispatches = false;
+        witness.freeze(1000 * SECOND);
+        killAllBut(witness);
+        database.restore(backup);
+        write(join());
+        witness.freeze(0);
+        awaitService();
+        witness.dispatches = true;
+        requireEnded(List.of(watcher), "a witness ends its watches as compacted");
+    }
+
     /** The new log is truncated past the row of the only witness. */
     void truncateWitness() {
         SharedInstance witness = loseBeforeFrozen(1).get(0);

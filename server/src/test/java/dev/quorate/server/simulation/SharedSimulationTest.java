@@ -51,6 +51,6 @@ final class SharedSimulationTest {
     @Test
     @Tag("slow")
     void isDeterministic() {
-        assertThat(new SharedEpisodes(7).run(3000)).isEqualTo(new SharedEpisodes(7).run(3000));
+        assertThat(new SharedEpisodes(7).run(3000, "")).isEqualTo(new SharedEpisodes(7).run(3000, ""));
     }
 }

@@ -56,6 +56,7 @@ final class SharedStalls extends SharedScript {
     /** A stall spends the grace, and more happens before the holder has reconnected. */
     void spendGrace() {
         world.pauseMillis = 300;
+        SharedLeases.Held hour = world.leases.grant(any(), 3600);
         SharedLeases.Held lease = world.leases.grant(any(), TTL);
         world.pass(12 * SECOND);
         stall(5 * SECOND);
@@ -66,8 +67,11 @@ final class SharedStalls extends SharedScript {
         requireLives(lease, 15, "a renewal brings the grace back");
         database.primary.restart();
         requireLives(lease, 15, "each new identity gives the grace");
+        long before = secondsLeft(hour);
         stall(14 * SECOND);
         requireLives(lease, 15, "each long outage gives the grace");
+        world.require(secondsLeft(hour) < before - 9, "an outage is added to a lease once");
+        world.get(world.leases.revoke(any(), hour));
 
         world.leases.renew(any(), lease);
         world.pauseMillis = 0; // so that a follower can miss a stall
@@ -79,6 +83,11 @@ final class SharedStalls extends SharedScript {
         world.serving().stream().filter(one -> one.log.status().isLeader()).forEach(SharedInstance::stop);
         // The leader notices each stall up to two seconds late.
         requireLives(lease, 7, "further stalls add their duration on all instances");
+    }
+
+    private long secondsLeft(SharedLeases.Held lease) {
+        return world.get(world.instances.get(0).services().leases().timeToLive(lease.id, false))
+                .ttlSeconds();
     }
 
     private void requireLives(SharedLeases.Held lease, int seconds, String rule) {

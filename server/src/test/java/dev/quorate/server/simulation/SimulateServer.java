@@ -20,8 +20,8 @@ public final class SimulateServer {
     }
 
     private static String run(String profile, long seed, int events) {
-        if (profile.equals("database")) {
-            return new SharedEpisodes(seed).run(events);
+        if (profile.startsWith("database")) {
+            return new SharedEpisodes(seed).run(events, profile.replaceFirst("database:?", ""));
         }
         if (profile.equals("space")) {
             return new SpaceSimulation(seed).run(events);
