@@ -37,6 +37,7 @@ final class LeaseTimers {
     private long markIndex; // was applied at markNanos; no time since then is in the log
     private long markNanos;
     private long caughtUpNanos; // the timers already exclude the stalls before this time
+    private boolean led; // after the last own append
 
     LeaseTimers(Lessor lessor, Clock clock, LongSupplier appliedIndex) {
         this.lessor = lessor;
@@ -148,6 +149,10 @@ final class LeaseTimers {
         if (stalledNanos > 0 || !leads) {
             discard(); // the lessor returns overdue leases again
         }
+        if (leads && !led) { // the silence before a takeover may have been a stall
+            markNanos = clock.monotonicNanos();
+        }
+        led = leads;
         if (stalledNanos > 0) {
             long now = clock.monotonicNanos();
             markNanos += Math.min(stalledNanos, now - markNanos);
