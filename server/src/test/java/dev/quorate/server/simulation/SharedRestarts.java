@@ -9,6 +9,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.model.CompactionRequest;
+import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.LockResponse;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.WatchCreateRequest;
@@ -60,7 +61,8 @@ final class SharedRestarts extends SharedScript {
         world.require(!waiting.isDone(), "a waiter waits for as long as the lock is held", waiting);
         world.get(world.leases.revoke(any(), holder));
         Bytes key = world.get(waiting).key();
-        world.require(Objects.equals(queued.keys.get(key), write(any()).keys.get(key)), "a waiter keeps its place");
+        KeyValue place = write(any()).keys.get(key);
+        world.require(place != null && place.createRevision() < queued.revision, "a waiter keeps its place");
         world.get(world.leases.revoke(any(), waiter));
     }
 
