@@ -21,6 +21,7 @@ import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.seed.Tally;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.txn.TxnExecutor;
 import dev.quorate.watch.HubStream;
 import dev.quorate.watch.WatchHistory;
@@ -148,7 +149,7 @@ class GapsModelTest {
                 call.run();
                 return "";
             } catch (EtcdException e) {
-                return String.valueOf(e.getMessage());
+                return FailureText.of(e);
             }
         }
 

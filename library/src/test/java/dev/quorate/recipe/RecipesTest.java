@@ -11,6 +11,7 @@ import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.LeaderResponse;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.text.FailureText;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +80,7 @@ class RecipesTest {
 
             @Override
             public void onEnd(Throwable cause) {
-                observed.add(String.valueOf(cause.getMessage()));
+                observed.add(FailureText.of(cause));
             }
         });
     }

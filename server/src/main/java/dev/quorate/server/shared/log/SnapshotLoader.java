@@ -28,7 +28,7 @@ final class SnapshotLoader {
         /** Called before the download of the state at a position. May throw a {@link SharedLogException}. */
         void loading(Server server, Position position);
 
-        /** @param formerRevision of the state that the snapshot has replaced */
+        /** Called when a snapshot has replaced the state that had this revision. */
         void loaded(long formerRevision, boolean skippedCorrupt);
     }
 
