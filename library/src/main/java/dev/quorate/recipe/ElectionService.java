@@ -69,7 +69,7 @@ final class ElectionService implements Elections {
                 List.of(RangeRequest.of(key)));
         return kv.txn(enter).thenCompose(entered -> {
             KeyValue present = KeyQueue.existingKey(entered);
-            QueuePlace place = queue.placeOf(name, key, entered);
+            WaiterKey place = queue.placeOf(name, key, entered);
             long createRevision = place.createRevision;
             Leader leader = new Leader(name, key, createRevision, lease);
             CompletableFuture<?> proclaimed = present == null || present.value().equals(value)
@@ -92,7 +92,7 @@ final class ElectionService implements Elections {
         });
     }
 
-    private CompletableFuture<TxnResponse> replaceValue(Leader leader, Bytes value, QueuePlace place) {
+    private CompletableFuture<TxnResponse> replaceValue(Leader leader, Bytes value, WaiterKey place) {
         return executeIfOwner(leader, PutRequest.of(leader.key(), value).withLease(leader.lease()))
                 .thenCompose(ElectionService::requireLeader)
                 .whenComplete((done, failure) -> {

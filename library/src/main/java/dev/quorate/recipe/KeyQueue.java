@@ -43,9 +43,9 @@ public final class KeyQueue {
     private final Watches watches;
     private final Leases leases;
     private final Recipes.Delays delays;
-    private final QueuePlace.Created created;
+    private final WaiterKey.Created created;
 
-    KeyQueue(Kv kv, Watches watches, Leases leases, Recipes.Delays delays, QueuePlace.Created created) {
+    KeyQueue(Kv kv, Watches watches, Leases leases, Recipes.Delays delays, WaiterKey.Created created) {
         this.kv = kv;
         this.watches = watches;
         this.leases = leases;
@@ -54,8 +54,8 @@ public final class KeyQueue {
     }
 
     /** Returns the place of a call, from the transaction that has either created its key or read it. */
-    QueuePlace placeOf(Bytes name, Bytes key, TxnResponse entered) {
-        return new QueuePlace(
+    WaiterKey placeOf(Bytes name, Bytes key, TxnResponse entered) {
+        return new WaiterKey(
                 kv, created, name, key, existingKey(entered), entered.header().revision());
     }
 

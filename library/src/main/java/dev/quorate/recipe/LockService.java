@@ -57,7 +57,7 @@ final class LockService implements Locks {
                 List.of(PutRequest.of(key, Bytes.EMPTY).withLease(lease), owner),
                 List.of(RangeRequest.of(key), owner));
         return kv.txn(enter).thenCompose(entered -> {
-            QueuePlace place = queue.placeOf(name, key, entered);
+            WaiterKey place = queue.placeOf(name, key, entered);
             RangeResponse first = (RangeResponse) entered.responses().get(1);
             CompletableFuture<ResponseHeader> turn =
                     first.kvs().isEmpty() || first.kvs().get(0).createRevision() == place.createRevision
@@ -73,7 +73,7 @@ final class LockService implements Locks {
     }
 
     private CompletableFuture<ResponseHeader> awaitOwnership(
-            Bytes name, QueuePlace place, CompletableFuture<LockResponse> answer) {
+            Bytes name, WaiterKey place, CompletableFuture<LockResponse> answer) {
         return queue.awaitTurn(name, place.createRevision - 1, answer)
                 .thenCompose(turn ->
                         queue.requireKey(place.key, place.createRevision, EtcdError.MUTEX_SESSION_EXPIRED, answer))

@@ -2,120 +2,180 @@
 package dev.quorate.recipe;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Kv;
-import dev.quorate.api.model.Compare;
-import dev.quorate.api.model.CompareResult;
-import dev.quorate.api.model.CompareTarget;
-import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
-import dev.quorate.api.model.PutRequest;
-import dev.quorate.api.model.RequestOp;
-import dev.quorate.api.model.TxnRequest;
-import java.util.LinkedHashMap;
+import dev.quorate.api.model.KeyValues;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ResponseHeader;
+import dev.quorate.api.model.SortOrder;
+import dev.quorate.api.model.SortTarget;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key of one {@code Lock} or {@code Campaign} call. Calls with the same lease share a key, and an outage can delay
- * the deletion by a cancelled call until its retry has won. The next waiter would then win too.
+ * Follows one key of a {@link KeyQueue} until it is deleted, and reports when it is first. Thread-safe.
  *
- * <p>So a key that is first in its queue is deleted only by the call that has created it, and only while it is
- * unchanged. Any other call prevents that deletion before it wins: in memory if the creator ran on the same member, and
- * otherwise by writing the key again.
+ * <p>Near the front, one watcher gets all deletions of the queue in their order. It shows that the keys ahead are gone
+ * while the own one exists, so a hand-over needs no request. Further back, a key watches only itself and one key ahead,
+ * so that a deletion reaches few clients however many wait.
+ *
+ * <p>The watcher alone cannot prove that the key still exists. Its events may arrive late, so a key that becomes first
+ * after a long wait is read once more. Also, a restore of the cluster can remove the key but keep its lease, and a
+ * watcher behind a proxy does not notice the restore. So the key is read as often as its lease is renewed.
  */
 final class QueuePlace {
-    private enum Use {
-        EXCLUSIVE,
-        SHARED,
-        ABANDONED
-    }
+    /** Most keys ahead of a key that is near the front. */
+    static final int AHEAD_MAX = 8;
 
-    /** The keys that the latest calls on one member have created, by their create revisions. Thread-safe. */
-    static final class Created {
-        private static final int COUNT_MAX = 1024;
+    /** Most holds are shorter, and need no watcher. It gets earlier deletions too, and a release notices them. */
+    static final long WATCH_DELAY_NANOS = 20_000_000;
 
-        private final Map<Long, AtomicReference<Use>> uses = new LinkedHashMap<>();
-
-        private synchronized void add(long revision, AtomicReference<Use> use) {
-            uses.put(revision, use);
-            if (uses.size() > COUNT_MAX) {
-                uses.remove(uses.keySet().iterator().next());
-            }
-        }
-
-        /** Returns false if the creator is unknown, or has already sent its deletion. */
-        private synchronized boolean share(long revision) {
-            AtomicReference<Use> use = uses.get(revision);
-            return use != null && use.compareAndExchange(Use.EXCLUSIVE, Use.SHARED) != Use.ABANDONED;
-        }
-    }
-
-    final Bytes key;
-    final long createRevision;
+    /** Age up to which a read of the own key confirms a turn. */
+    private static final long RECENT_NANOS = 100_000_000;
 
     private final Kv kv;
-    private final Created created;
+    private final ClaimPool pool;
+    private final Attempts work;
+    private final WorkLog log;
     private final Bytes name;
-    private final @Nullable KeyValue adopted;
-    private final AtomicReference<Use> use = new AtomicReference<>(Use.EXCLUSIVE);
+    private final KeyValue own;
+    private final Consumer<RangeResponse> onFirst;
+    private final AtomicBoolean first = new AtomicBoolean();
+    private volatile boolean behind;
 
-    /** @param adopted the key if it existed already; otherwise the call has created it at {@code revision} */
-    QueuePlace(Kv kv, Created created, Bytes name, Bytes key, @Nullable KeyValue adopted, long revision) {
+    /**
+     * Creates it.
+     *
+     * @param onFirst gets the key, with a revision at which it was first; called once at most
+     */
+    QueuePlace(
+            Kv kv,
+            ClaimPool pool,
+            Attempts work,
+            WorkLog log,
+            Bytes name,
+            KeyValue own,
+            Consumer<RangeResponse> onFirst) {
         this.kv = kv;
-        this.created = created;
+        this.pool = pool;
+        this.work = work;
+        this.log = log;
         this.name = name;
-        this.key = key;
-        this.adopted = adopted;
-        createRevision = adopted == null ? revision : adopted.createRevision();
-        if (adopted == null) {
-            created.add(revision, use);
-        }
+        this.own = own;
+        this.onFirst = onFirst;
     }
 
-    /** Called when the key is first, before the call wins. Fails with the given error if the key is gone. */
-    CompletableFuture<?> protect(EtcdError lost, CompletableFuture<?> call) {
-        if (adopted == null
-                || call.isDone()
-                || adopted.modRevision() != createRevision
-                || created.share(createRevision)) {
-            return CompletableFuture.completedFuture(null);
-        }
-        RequestOp rewrite = PutRequest.of(key, adopted.value()).withLease(adopted.lease());
-        return kv.txn(ifPresent(ifUnchanged(rewrite, List.of()))).thenAccept(response -> {
-            if (!response.succeeded()) {
-                throw lost.exception();
-            }
+    /** Returns the request for the last keys up to a create revision, the latest first; 0 for the end of the queue. */
+    static RangeRequest request(Bytes name, long createRevisionMax) {
+        return RangeRequest.builder(KeyRange.prefix(KeyQueue.prefix(name)))
+                .sort(SortTarget.CREATE, SortOrder.DESCEND)
+                .createRevisions(0, createRevisionMax)
+                .limit(AHEAD_MAX + 2)
+                .build();
+    }
+
+    /**
+     * Completes when the place is lost.
+     *
+     * @param read the response to a {@link #request} that ends at the own key; null to send one
+     */
+    CompletableFuture<Void> follow(@Nullable RangeResponse read, long checkNanos) {
+        CompletableFuture<Void> gone = read == null
+                ? work.repeat(this::readAndWatch)
+                : watch(read, false).exceptionallyCompose(failure -> work.repeat(this::readAndWatch));
+        checkAfter(checkNanos, gone);
+        return gone;
+    }
+
+    private void checkAfter(long nanos, CompletableFuture<Void> gone) {
+        var unused = work.after(nanos).thenRun(() -> {
+            checkAfter(nanos, gone);
+            boolean near = !behind && !first.get();
+            RangeRequest request = near ? request(name, own.createRevision()) : RangeRequest.of(own.key());
+            var unusedToo = work.once(() -> kv.range(request), nanos).thenAccept(read -> {
+                if (!endsAtOwnKey(read)) {
+                    gone.complete(null);
+                } else if (near && read.kvs().size() == 1) {
+                    reportFirst(read.header(), read.header().revision());
+                }
+            });
         });
     }
 
-    /** Deletes the key of a call that has failed or was cancelled, unless another call may have won with it. */
-    void leave() {
-        RequestOp deletion = DeleteRangeRequest.of(KeyRange.single(key));
-        Compare first = new Compare(
-                CompareTarget.CREATE,
-                CompareResult.GREATER,
-                KeyRange.prefix(KeyQueue.prefix(name)),
-                createRevision - 1,
-                Bytes.EMPTY);
-        TxnRequest unlessFirst = ifPresent(new TxnRequest(List.of(first), List.of(), List.of(deletion)));
-        boolean exclusive = adopted == null && use.compareAndSet(Use.EXCLUSIVE, Use.ABANDONED);
-        kv.txn(exclusive ? ifUnchanged(deletion, List.of(unlessFirst)) : unlessFirst);
+    private boolean endsAtOwnKey(RangeResponse read) {
+        return !read.kvs().isEmpty()
+                && read.kvs().get(0).key().equals(own.key())
+                && read.kvs().get(0).createRevision() == own.createRevision();
     }
 
-    private TxnRequest ifPresent(RequestOp then) {
-        return new TxnRequest(isCreateRevision(CompareTarget.CREATE), List.of(then), List.of());
+    private CompletableFuture<Void> readAndWatch() {
+        boolean wasFirst = first.get();
+        return work.track(kv.range(request(name, own.createRevision()))).thenCompose(read -> watch(read, wasFirst));
     }
 
-    private TxnRequest ifUnchanged(RequestOp then, List<RequestOp> otherwise) {
-        return new TxnRequest(isCreateRevision(CompareTarget.MOD), List.of(then), otherwise);
+    private CompletableFuture<Void> watch(RangeResponse read, boolean wasFirst) {
+        List<KeyValue> keys = read.kvs();
+        long revision = read.header().revision();
+        behind = keys.size() > AHEAD_MAX + 1;
+        if (!endsAtOwnKey(read) || (wasFirst && keys.size() > 1)) { // a restore may bring back an earlier holder
+            return CompletableFuture.completedFuture(null);
+        } else if (keys.size() == 1) {
+            CompletableFuture<Void> delay = work.after(WATCH_DELAY_NANOS);
+            reportFirst(read.header(), revision);
+            return delay.thenCompose(over -> work.track(pool.awaitDeletion(own.key(), revision)));
+        }
+        List<KeyValue> ahead = keys.subList(1, keys.size());
+        ahead.stream().filter(key -> key.lease() == 0).findFirst().ifPresent(this::warnOfKeyWithoutLease);
+        return behind ? watchFromBehind(ahead.get(AHEAD_MAX - 1), revision) : watchFront(ahead, read.header());
     }
 
-    private List<Compare> isCreateRevision(CompareTarget target) {
-        return List.of(Compare.number(key, target, CompareResult.EQUAL, createRevision));
+    private CompletableFuture<Void> watchFront(List<KeyValue> ahead, ResponseHeader header) {
+        Set<Bytes> remaining = new HashSet<>(ahead.stream().map(KeyValue::key).toList());
+        long readNanos = work.nanos();
+        AtomicBoolean unconfirmed = new AtomicBoolean();
+        ClaimPool.Listener listener = (deleted, revision) -> {
+            if (deleted.contains(own.key())) {
+                return true;
+            } else if (remaining.removeAll(deleted) && remaining.isEmpty()) {
+                if (work.nanos() - readNanos > RECENT_NANOS) {
+                    unconfirmed.set(true);
+                } else {
+                    reportFirst(header, revision);
+                }
+            }
+            return unconfirmed.get();
+        };
+        return work.track(pool.watchDeletions(KeyQueue.prefix(name), header.revision(), listener))
+                .thenCompose(last -> unconfirmed.get() ? readAndWatch() : CompletableFuture.completedFuture(null));
+    }
+
+    /** Reads again when the own key is deleted, or the one with which it would come near the front. */
+    private CompletableFuture<Void> watchFromBehind(KeyValue marker, long revision) {
+        CompletableFuture<Void> deleted = work.track(pool.awaitDeletion(own.key(), revision));
+        CompletableFuture<Void> advanced = work.track(pool.awaitDeletion(marker.key(), revision));
+        return CompletableFuture.anyOf(deleted, advanced)
+                .whenComplete((done, failure) -> List.of(deleted, advanced).forEach(each -> each.cancel(false)))
+                .thenCompose(done -> readAndWatch());
+    }
+
+    private void reportFirst(ResponseHeader header, long revision) {
+        if (!first.getAndSet(true)) {
+            ResponseHeader then =
+                    new ResponseHeader(header.clusterId(), header.memberId(), revision, header.raftTerm());
+            onFirst.accept(new RangeResponse(then, KeyValues.of(List.of(own)), false, 1));
+        }
+    }
+
+    private void warnOfKeyWithoutLease(KeyValue key) {
+        log.warn(
+                "waits for the key " + WorkLog.quote(key.key().toUtf8())
+                        + ", which has no lease and never expires; use a name without other keys below it, or export and delete that key");
     }
 }

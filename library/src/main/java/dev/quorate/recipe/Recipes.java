@@ -15,12 +15,12 @@ import org.apiguardian.api.API;
 public final class Recipes {
     private final Delays delays;
     private final FaultHandler faults;
-    private final QueuePlace.Created created;
+    private final WaiterKey.Created created;
     private final Locks locks;
     private final Elections elections;
 
     private Recipes(
-            Kv kv, Watches watches, Leases leases, Delays delays, FaultHandler faults, QueuePlace.Created created) {
+            Kv kv, Watches watches, Leases leases, Delays delays, FaultHandler faults, WaiterKey.Created created) {
         this.delays = delays;
         this.faults = faults;
         this.created = created;
@@ -43,7 +43,7 @@ public final class Recipes {
      * @param faults receives exceptions from election observers
      */
     public static Recipes of(Kv kv, Watches watches, Leases leases, Delays delays, FaultHandler faults) {
-        return new Recipes(kv, watches, leases, delays, faults, new QueuePlace.Created());
+        return new Recipes(kv, watches, leases, delays, faults, new WaiterKey.Created());
     }
 
     /** Returns the services of the same member for another caller. */

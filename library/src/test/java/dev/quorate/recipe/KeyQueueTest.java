@@ -53,7 +53,7 @@ class KeyQueueTest {
             },
             fake(Leases.class, argument -> grant((LeaseGrantRequest) argument)),
             millis -> new CompletableFuture<>(),
-            new QueuePlace.Created());
+            new WaiterKey.Created());
 
     @Test
     void predecessorsThatLeaveAtOnceDoNotDeepenTheStack() {
@@ -72,7 +72,7 @@ class KeyQueueTest {
                 store.services.watches(),
                 store.services.leases(),
                 store::after,
-                new QueuePlace.Created());
+                new WaiterKey.Created());
         assertThat(leaving.awaitTurn(NAME, 20, cancelled)).isCompleted();
         assertThat(depths.get(19)).isEqualTo(depths.get(5));
     }
