@@ -2,8 +2,13 @@
 package dev.quorate.tests.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.model.RangeRequest;
 import dev.quorate.log.postgres.PostgresDatabase;
 import dev.quorate.log.postgres.TestPostgres;
 import dev.quorate.log.postgres.TestPostgres.Database;
@@ -11,12 +16,14 @@ import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens the PostgreSQL tables of an earlier release ({@code datadirs/README.md}). The expected values are its own. */
+/** Opens the PostgreSQL tables of earlier versions ({@code datadirs/README.md}). The expected values are theirs. */
 class OldTablesIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -46,6 +53,35 @@ class OldTablesIT {
                     .map(Member::name)
                     .doesNotContain("i3");
             assertThat(member.client().put("next", "")).isGreaterThan(22104168790068L);
+        }
+    }
+
+    @Test
+    void replaysJumpsAndARaiseAfterASnapshotOfFormat2() throws IOException {
+        Database database = load("tables-format-2.sql.gz");
+        database.sql("DELETE FROM quorate.log WHERE n < (SELECT n FROM quorate.snapshot)"); // so the snapshot is needed
+        try (EmbeddedMember member = EmbeddedMember.inMemory()
+                .database(PostgresDatabase.of(database.url()))
+                .start()) {
+            assertThat(member.client().list("").map(entry -> entry.key() + " " + entry.revision()))
+                    .containsExactly(
+                            "filler 22104343075384",
+                            "jumped 22104343759680",
+                            "leased 22104342952502",
+                            "raised 22104343718230",
+                            "stalled 22104343075385");
+            assertThat(member.leases().timeToLive(1, false).join().ttlSeconds()).isBetween(8000L, 8998L);
+            var read = RangeRequest.builder(KeyRange.single(Bytes.utf8("raised")));
+            assertThat(member.kv()
+                            .range(read.revision(22104343718230L).build())
+                            .join()
+                            .kvs())
+                    .hasSize(1);
+            for (long discardedOrSkipped : List.of(22104343075385L, 22104343718231L)) {
+                assertThatThrownBy(member.kv()
+                                .range(read.revision(discardedOrSkipped).build())::join)
+                        .hasMessageContaining(EtcdError.COMPACTED.text());
+            }
         }
     }
 
