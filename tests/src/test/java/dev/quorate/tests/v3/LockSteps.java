@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.quorate.wire.etcdserverpb.LeaseRevokeRequest;
+import dev.quorate.wire.etcdserverpb.PutRequest;
 import dev.quorate.wire.etcdserverpb.RangeRequest;
 import dev.quorate.wire.etcdserverpb.RangeResponse;
 import dev.quorate.wire.mvccpb.KeyValue;
@@ -139,6 +140,26 @@ final class LockSteps {
         String method = election ? Call.CAMPAIGN : Call.LOCK;
         ByteString key = key(name, lease);
         List<KeyValue> queue = queue(name, 0);
+        // A documented difference: on another instance or after a restart, a repeated call rewrites an unchanged key.
+        // So this test repeats such a call only at once, on the same connection, and otherwise changes the key.
+        if (queue.stream()
+                .anyMatch(kv -> kv.getKey().equals(key)
+                        && kv.getVersion() == 1
+                        && (!election || kv.getValue().equals(value)))) {
+            return changing(Step.call(
+                    Call.PUT,
+                    PutRequest.newBuilder()
+                            .setKey(key)
+                            .setIgnoreValue(true)
+                            .setIgnoreLease(true)
+                            .build()));
+        }
+        if (queue.isEmpty() && lease == FIRST_LEASE) {
+            return changing(Step.named("twice: " + method + " {\n" + request + "}", server -> {
+                server.call(Call.of(method, request));
+                return server.call(Call.of(method, request));
+            }));
+        }
         boolean waits = !queue.isEmpty() && !queue.get(0).getKey().equals(key) && state.hasLease(lease);
         if (!waits || waiters.size() >= WAITERS_MAX) {
             return waits
