@@ -81,8 +81,11 @@ final class SharedClients {
                     "a write is acknowledged only after an own append has succeeded",
                     instance);
             if (wrote ? world.promised : !mayBeStale()) {
+                // A restored row may lack its durable mark, so even a mere restart can lose it.
                 world.require(
-                        losses != world.database.losses || state.continues(kept),
+                        losses != world.database.losses
+                                || state.continues(kept)
+                                || !world.database.keeps(kept.position),
                         "a response continues all that was seen before",
                         instance,
                         state,
