@@ -170,6 +170,7 @@ final class SharedRestarts extends SharedScript {
                 }
                 database.faultsPerMille = 100; // so that the next row may repeat a batch
                 passUpTo(1);
+                database.faultsPerMille = 0;
                 database.readOnly = true;
                 world.pass(10_100 * MILLI);
                 database.heal();
