@@ -34,7 +34,7 @@ public enum ProblemCode {
     HASHES_NO_SOURCE("start the members that are down, and delete nothing: a good member that has caught up takes over."
             + " If each good member needs a snapshot, stop the outvoted one and recover from a good one"),
     ALARMS_NOSPACE("\"quoratectl doctor\" names the step that is missing"),
-    ALARMS_CORRUPT("\"quoratectl doctor\" shows which member differs"),
+    ALARMS_CORRUPT("delete nothing, since the alarm may name a healthy member; \"quoratectl doctor\" compares them"),
     QUOTA_KEYS("`quoratectl du` shows what takes the space. Raise --quota-backend-bytes on all members, or save a"
             + " snapshot, delete keys, compact and defragment"),
     QUOTA_FRAGMENTED("run `" + StoreSpace.DEFRAG + "`"),

@@ -4,6 +4,8 @@ package dev.quorate.ctl.doctor;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.problem.Blame;
+import dev.quorate.api.problem.DataOrigin;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import java.util.ArrayList;
@@ -120,9 +122,10 @@ final class Agreement {
     }
 
     /**
-     * Reports what the members have found by comparing their writes, and returns whether there is anything. It advises
-     * replacing a member only if a majority disagrees with it, and each difference involves it. All members must also
-     * have one revision, and its peers a quorum and one hash.
+     * Reports the verdicts and differences that the members have saved, and returns whether there is anything. It
+     * advises replacing a member only if a majority disagrees with it, and each difference involves it. All members
+     * must also have one revision, and its peers a quorum and one hash. If its own hash differs, {@link Blame} must
+     * agree.
      */
     private boolean writesDiffer() {
         Map<Long, List<Problem>> reports = new LinkedHashMap<>();
@@ -148,10 +151,12 @@ final class Agreement {
                         && source != null
                         && source.revision() != 0
                         && survey.hasQuorumWithout(odd)
-                        && haveOneHashWithout(odd)) {
-                    String remedy =
-                            "save its keys with \"quoratectl export\", since it may have a write that the others lack. Then replace it: "
-                                    + survey.replacement(odd);
+                        && haveOneHashWithout(odd)
+                        && (!blame().hasDifference()
+                                || !blame().majorityAgainst(odd).isEmpty())) {
+                    String remedy = "save its keys with \"quoratectl export '' --endpoints=" + source.address()
+                            + "\", since it may have a write that the others lack. Then replace it: "
+                            + survey.replacement(odd);
                     findings.problem(Check.HASHES, survey.name(odd), verdict.cause(), remedy);
                     return true;
                 }
@@ -213,7 +218,7 @@ final class Agreement {
             boolean outvoted = !findings.database
                     && level
                     && differing.size() == 1
-                    && !agreeing.isEmpty()
+                    && !blame().majorityAgainst(id).isEmpty()
                     && survey.hasQuorumWithout(id);
             findings.problem(
                     Check.HASHES,
@@ -222,6 +227,18 @@ final class Agreement {
                     outvoted ? "the majority agrees, so replace this member: " + survey.replacement(id) : choose());
         }
         return differing.isEmpty() ? agreeing : Set.of();
+    }
+
+    /** Needs no verdicts, since {@link #writesDiffer} advises nothing beside a second or a lifted one. */
+    private Blame blame() {
+        Map<Long, Blame.Hash> hashes = new TreeMap<>();
+        survey.reached.forEach((id, source) -> Optional.ofNullable(source.hash())
+                .ifPresent(
+                        one -> hashes.put(id, new Blame.Hash(one.hashRevision(), one.compactRevision(), one.hash()))));
+        Map<Long, DataOrigin> origins = new TreeMap<>();
+        survey.reached.forEach((id, source) -> DataOrigin.parse(source.metrics().label(DataOrigin.GAUGE, "origin"))
+                .ifPresent(origin -> origins.put(id, origin)));
+        return new Blame(survey.members.size(), hashes, origins, Set.of(), Map.of());
     }
 
     /**

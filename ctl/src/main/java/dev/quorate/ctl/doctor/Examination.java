@@ -144,17 +144,22 @@ final class Examination {
                 .completeOnTimeout("", deadline.remainingNanos() / 2, TimeUnit.NANOSECONDS)
                 .thenCompose(token -> onThread(() -> ProblemPage.parse(get(address, "/problems", token, chains))));
         // An older release serves /metrics and /livez on one thread, so /metrics is requested after /livez.
-        var page = stall.handle((text, failure) -> true)
+        var early = stall.handle((text, failure) -> true)
                 .completeOnTimeout(false, deadline.remainingNanos() / 2, TimeUnit.NANOSECONDS)
                 .thenCompose(asked -> onThread(() -> Samples.parse(get(address, "/metrics", "", chains))));
+        // The member may install a snapshot before it gives its hash, which changes the origin in its metrics.
+        var late = early.thenCombine(hash, (samples, answer) -> answer != null)
+                .thenCompose(
+                        hashed -> hashed ? onThread(() -> Samples.parse(get(address, "/metrics", "", chains))) : early);
         discoveries.add(members);
-        questions.addAll(List.of(hash, lag, page, stall, list));
+        questions.addAll(List.of(hash, lag, early, late, stall, list));
         return () -> {
             Map<Check, String> gaps = new EnumMap<>(Check.class);
             StatusResponse known =
                     answer(status, gaps, Check.VERSIONS, Check.ALARMS).orElse(null);
             String silence = silence(failure(remote), gaps);
             answer(read, gaps, Check.QUORUM);
+            var page = failure(late).isEmpty() ? late : early;
             var own = page.thenCompose(samples ->
                     known == null || samples.memberId() == known.header().memberId()
                             ? page

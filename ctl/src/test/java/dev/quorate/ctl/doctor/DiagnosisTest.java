@@ -165,6 +165,52 @@ class DiagnosisTest {
     }
 
     @Test
+    void advisesNoReplacementOnTheHashOfACopyOrOfDataOfUnknownOrigin() {
+        for (List<Problem> saved :
+                List.of(List.<Problem>of(), List.of(ProblemCode.HASHES_MINORITY.of("3", "m3 differs")))) {
+            assertThat(remediesForTheThird("0:0", saved))
+                    .singleElement()
+                    .asString()
+                    .contains("member remove 3");
+            assertThat(remediesForTheThird("5:1 3:0", saved))
+                    .singleElement()
+                    .asString()
+                    .contains("member remove 3");
+            for (String origin : List.of("5:1", "5:1 1:0", "5:abc", "")) {
+                assertThat(remediesForTheThird(origin, saved)).as(origin).containsOnly(Agreement.CHOOSE);
+            }
+        }
+    }
+
+    /** The hash of member 3 differs. Only member 2 may have installed a snapshot. */
+    private static Stream<String> remediesForTheThird(String secondOrigin, List<Problem> problems) {
+        List<Member> members = LongStream.rangeClosed(1, 3)
+                .mapToObj(id -> new Member(id, "m" + id, PEERS, List.of("http://h" + id + ":1"), false))
+                .toList();
+        List<Source> sources = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            Samples page =
+                    Samples.parse("quorate_data_origin_info{origin=\"" + (id == 2 ? secondOrigin : "0:0") + "\"} 1");
+            sources.add(new Source(
+                    "h" + id + ":1",
+                    true,
+                    "",
+                    statusOf(id),
+                    members,
+                    hash(id / 3, 5),
+                    0,
+                    page,
+                    "",
+                    List.of(),
+                    new HashMap<>(),
+                    9,
+                    problems));
+        }
+        return Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW)).problems.keySet().stream()
+                .map(Findings.Finding::remedy);
+    }
+
+    @Test
     void aMemberThatLacksASimpleTokenHasNoWrongSetting() {
         List<Member> members = LongStream.rangeClosed(1, 2)
                 .mapToObj(id -> new Member(id, "m" + id, PEERS, List.of("http://h" + id + ":1"), false))

@@ -6,9 +6,11 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.AlarmAction;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
@@ -19,19 +21,22 @@ import dev.quorate.schema.HashRecord;
 import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.config.CorruptionConfig;
 import dev.quorate.server.corruption.CompactionCheck;
+import dev.quorate.server.corruption.HashJudge;
 import dev.quorate.server.corruption.MemberHashes;
 import dev.quorate.server.corruption.PeerHash;
 import dev.quorate.server.corruption.PeriodicCheck;
+import dev.quorate.server.digest.HashVotes;
 import dev.quorate.server.replication.LeaderTracker;
 import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.Schedule;
 import dev.quorate.server.service.MaintenanceService;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -48,6 +53,7 @@ final class CorruptionChecks implements MemberHashes {
     private final LeaderTracker leaders;
     private final PeerCalls calls;
     private final MemberSettings settings;
+    private final HashVotes votes;
     private final FaultHandler faults;
     private final PeriodicCheck periodicCheck;
     private final CompactionCheck compactionCheck;
@@ -57,7 +63,9 @@ final class CorruptionChecks implements MemberHashes {
             Replication replication,
             MaintenanceService maintenance,
             MemberSettings settings,
+            HashVotes votes,
             FaultHandler faults) {
+        this.votes = votes;
         this.membership = state.membership();
         this.store = state.store();
         this.maintenance = maintenance;
@@ -65,8 +73,8 @@ final class CorruptionChecks implements MemberHashes {
         this.calls = replication.calls();
         this.settings = settings;
         this.faults = faults;
-        this.periodicCheck = new PeriodicCheck(this, replication.reads()::confirm, this::raiseAlarm);
-        this.compactionCheck = new CompactionCheck(this, this::compactionHashes, this::raiseAlarm);
+        this.periodicCheck = new PeriodicCheck(this, replication.reads()::confirm);
+        this.compactionCheck = new CompactionCheck(this, this::compactionHashes);
     }
 
     /** Schedules the checks that the configuration enables. */
@@ -85,16 +93,25 @@ final class CorruptionChecks implements MemberHashes {
     }
 
     /** Returns a task that runs a check if this member is the leader and the last run has finished. */
-    private Runnable onLeader(Supplier<CompletableFuture<Void>> check) {
+    private Runnable onLeader(Function<HashJudge, CompletableFuture<Void>> check) {
         AtomicBoolean running = new AtomicBoolean();
         return () -> {
             if (leaders.leaderId() == memberId() && running.compareAndSet(false, true)) {
-                check.get().whenComplete((done, failure) -> {
-                    running.set(false);
-                    report(failure);
-                });
+                votes.witnesses()
+                        .thenCompose(before -> check.apply(judge(before)))
+                        .whenComplete((done, failure) -> {
+                            running.set(false);
+                            report(failure);
+                        });
             }
         };
+    }
+
+    /** The hash of a store without keys includes rows that a compaction has yet to delete, so it blames no member. */
+    private HashJudge judge(Map<Long, HashVotes.Witness> before) {
+        boolean empty =
+                store.compactRevision() > 0 && store.count(new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY)) == 0;
+        return (hashes, suspect) -> votes.judge(empty ? Map.of() : before, hashes, suspect, this::raiseAlarm);
     }
 
     private void report(@Nullable Throwable failure) {
@@ -114,6 +131,12 @@ final class CorruptionChecks implements MemberHashes {
     }
 
     private void raiseAlarm(long corrupted) {
+        if (corrupted == 0) {
+            LOG.atError()
+                    .addKeyValue("remedy", ProblemCode.HASHES_DIFFER.remedy())
+                    .log(
+                            "Detected hash mismatch but cannot identify the corrupted members, so intentionally set the memberID as 0");
+        }
         maintenance
                 .alarm(new AlarmRequest(AlarmAction.ACTIVATE, corrupted, AlarmType.CORRUPT))
                 .whenComplete((raised, failure) -> report(failure));

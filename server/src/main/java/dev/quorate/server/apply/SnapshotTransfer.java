@@ -186,6 +186,7 @@ public final class SnapshotTransfer {
                     + before + " is already applied");
         }
         log("applying snapshot", before, snapshot);
+        quarantine.installing(state.store().compactRevision());
         StorageEngine engine = state.engine();
         try (TransferProgress.Step step = progress.begin("", "installing a snapshot")) {
             received.install(

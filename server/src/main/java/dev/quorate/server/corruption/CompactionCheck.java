@@ -8,9 +8,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
@@ -28,20 +26,16 @@ public final class CompactionCheck {
 
     private final MemberHashes hashes;
     private final Supplier<List<HashRecord>> compactions;
-    private final LongConsumer alarm;
     private volatile long checkedRevision; // of the last compaction for which all members had the same hash
 
     /**
      * Creates the check.
      *
      * @param compactions returns the hashes of the compactions of this member
-     * @param alarm raises the alarm {@code CORRUPT} for a member, or for the whole cluster if the id is 0; must not
-     *     block
      */
-    public CompactionCheck(MemberHashes hashes, Supplier<List<HashRecord>> compactions, LongConsumer alarm) {
+    public CompactionCheck(MemberHashes hashes, Supplier<List<HashRecord>> compactions) {
         this.hashes = hashes;
         this.compactions = compactions;
-        this.alarm = alarm;
     }
 
     /**
@@ -49,13 +43,13 @@ public final class CompactionCheck {
      *
      * @return completes after the check
      */
-    public CompletableFuture<Void> run() {
+    public CompletableFuture<Void> run(HashJudge judge) {
         LOG.atInfo().addKeyValue("local-member-id", ownId()).log("starting compact hash check");
         List<HashRecord> unchecked = compactions.get().stream()
                 .filter(hash -> hash.hashRevision() > checkedRevision)
                 .sorted(Comparator.comparingLong(HashRecord::hashRevision).reversed())
                 .toList();
-        return check(unchecked, 0)
+        return check(unchecked, 0, judge)
                 .thenAccept(checked -> LOG.atInfo()
                         .addKeyValue("number-of-hashes-checked", checked)
                         .log("finished compaction hash check"));
@@ -66,15 +60,17 @@ public final class CompactionCheck {
     }
 
     /** Returns the number of compactions that were checked. */
-    private CompletableFuture<Integer> check(List<HashRecord> unchecked, int position) {
+    private CompletableFuture<Integer> check(List<HashRecord> unchecked, int position, HashJudge judge) {
         if (position == unchecked.size()) {
             return CompletableFuture.completedFuture(position);
         }
         HashRecord own = unchecked.get(position);
         return hashes.ofPeers(own.hashRevision())
-                .thenCompose(peers -> !peers.isEmpty() && isDecided(own, peers)
+                .thenCompose(peers -> judge.judge(PeerHash.byMember(hashes.memberId(), own, peers), false)
+                        .thenApply(judged -> !peers.isEmpty() && isDecided(own, peers)))
+                .thenCompose(decided -> decided
                         ? CompletableFuture.completedFuture(position + 1)
-                        : check(unchecked, position + 1));
+                        : check(unchecked, position + 1, judge));
     }
 
     /**
@@ -108,7 +104,7 @@ public final class CompactionCheck {
         if (membersByHash.size() == 1) {
             return isComplete(own, checked, peers.size());
         }
-        raiseAlarms(own, membersByHash, peers.size() + 1);
+        membersByHash.forEach((hash, ids) -> logMismatch(own, hash, ids));
         return true;
     }
 
@@ -128,38 +124,14 @@ public final class CompactionCheck {
         return complete;
     }
 
-    /** Raises an alarm for each member whose hash differs from that of a majority. */
-    private void raiseAlarms(HashRecord own, Map<Integer, List<Long>> membersByHash, int members) {
-        Optional<Integer> majority = membersByHash.entrySet().stream()
-                .filter(group -> group.getValue().size() > members / 2)
-                .map(Map.Entry::getKey)
-                .findFirst();
-        if (majority.isEmpty()) {
-            LOG.atError()
-                    .addKeyValue("leader-id", ownId())
-                    .addKeyValue("leader-revision", own.hashRevision())
-                    .addKeyValue("leader-compact-revision", own.compactRevision())
-                    .addKeyValue("leader-hash", Integer.toUnsignedLong(own.hash()))
-                    .log("Detected compaction hash mismatch but cannot identify the corrupted members,"
-                            + " so intentionally set the memberID as 0");
-            alarm.accept(0);
-        }
-        membersByHash.forEach((hash, ids) -> {
-            if (majority.isPresent() && majority.get().equals(hash)) {
-                return;
-            }
-            LOG.atError()
-                    .addKeyValue("leader-id", ownId())
-                    .addKeyValue("leader-revision", own.hashRevision())
-                    .addKeyValue("leader-compact-revision", own.compactRevision())
-                    .addKeyValue("leader-hash", Integer.toUnsignedLong(own.hash()))
-                    .addKeyValue("peer-hash", Integer.toUnsignedLong(hash))
-                    .addKeyValue("peer-ids", ids.stream().map(Long::toHexString).toList())
-                    .addKeyValue("quorum-exist", majority.isPresent())
-                    .log("Detected compaction hash mismatch");
-            if (majority.isPresent()) {
-                ids.forEach(alarm::accept);
-            }
-        });
+    private void logMismatch(HashRecord own, int hash, List<Long> ids) {
+        LOG.atError()
+                .addKeyValue("leader-id", ownId())
+                .addKeyValue("leader-revision", own.hashRevision())
+                .addKeyValue("leader-compact-revision", own.compactRevision())
+                .addKeyValue("leader-hash", Integer.toUnsignedLong(own.hash()))
+                .addKeyValue("peer-hash", Integer.toUnsignedLong(hash))
+                .addKeyValue("peer-ids", ids.stream().map(Long::toHexString).toList())
+                .log("Detected compaction hash mismatch");
     }
 }

@@ -5,7 +5,6 @@ import dev.quorate.log.Logs;
 import dev.quorate.schema.HashRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
@@ -20,36 +19,36 @@ public final class PeriodicCheck {
 
     private final MemberHashes hashes;
     private final Supplier<CompletableFuture<Void>> linearizableRead;
-    private final LongConsumer alarm;
 
     /**
      * Creates the check.
      *
      * @param linearizableRead completes when the leader has applied every write that was acknowledged before the call
-     * @param alarm raises the alarm {@code CORRUPT} for a member; must not block
      */
-    public PeriodicCheck(MemberHashes hashes, Supplier<CompletableFuture<Void>> linearizableRead, LongConsumer alarm) {
+    public PeriodicCheck(MemberHashes hashes, Supplier<CompletableFuture<Void>> linearizableRead) {
         this.hashes = hashes;
         this.linearizableRead = linearizableRead;
-        this.alarm = alarm;
     }
 
     /**
-     * Runs the check. It raises at most one alarm, for the first corrupted member that it finds.
+     * Runs the check.
      *
      * @return completes after the check; fails if the leader could not read its own keys
      */
-    public CompletableFuture<Void> run() {
+    public CompletableFuture<Void> run(HashJudge judge) {
         return hashes.own()
                 .thenCompose(first -> hashes.ofPeers(first.hashRevision())
                         .thenCompose(peers -> linearizableRead
                                 .get()
                                 .thenCompose(confirmed -> hashes.own())
-                                .thenAccept(second -> compare(first, second, peers))));
+                                .thenCompose(second -> judge.judge(
+                                        PeerHash.byMember(hashes.memberId(), first, peers),
+                                        isSuspect(first, second, peers)))));
     }
 
-    private void compare(HashRecord first, HashRecord second, List<PeerHash> peers) {
-        boolean alarmed = false;
+    /** Returns whether the leader's hash has changed, or a follower is ahead of it. Neither shows which is wrong. */
+    private static boolean isSuspect(HashRecord first, HashRecord second, List<PeerHash> peers) {
+        boolean suspect = false;
         if (first.hash() != second.hash()
                 && first.hashRevision() == second.hashRevision()
                 && first.compactRevision() == second.compactRevision()) {
@@ -61,36 +60,33 @@ public final class PeriodicCheck {
                     .addKeyValue("compact-revision-2", second.compactRevision())
                     .addKeyValue("hash-2", Integer.toUnsignedLong(second.hash()))
                     .log("found hash mismatch");
-            alarm.accept(hashes.memberId());
-            alarmed = true;
+            suspect = true;
         }
         int checked = 0;
         for (PeerHash peer : peers) {
             HashRecord theirs = peer.hash();
             if (theirs != null) {
                 checked++;
-                if (isCorrupt(first, second, peer, theirs) && !alarmed) {
-                    alarm.accept(peer.memberId());
-                    alarmed = true;
-                }
+                suspect |= isAhead(first, second, peer, theirs);
             }
         }
         LOG.atInfo().addKeyValue("number-of-peers-checked", checked).log("finished peer corruption check");
+        return suspect;
     }
 
     /**
-     * Returns whether the response of a follower contradicts the leader. The response was created between the two
-     * hashes of the leader.
+     * Logs how the response of a follower contradicts the leader, and returns whether it is ahead. The response was
+     * created between the two hashes of the leader.
      */
-    private static boolean isCorrupt(HashRecord first, HashRecord second, PeerHash peer, HashRecord theirs) {
-        boolean corrupt = false;
+    private static boolean isAhead(HashRecord first, HashRecord second, PeerHash peer, HashRecord theirs) {
+        boolean ahead = false;
         if (theirs.revision() > second.revision()) {
             LOG.atWarn()
                     .addKeyValue("leader-revision", second.revision())
                     .addKeyValue("follower-revision", theirs.revision())
                     .addKeyValue("follower-peer-id", peer.id())
                     .log("revision from follower must be less than or equal to leader's");
-            corrupt = true;
+            ahead = true;
         }
         if (theirs.compactRevision() > second.compactRevision()) {
             LOG.atWarn()
@@ -98,7 +94,7 @@ public final class PeriodicCheck {
                     .addKeyValue("follower-compact-revision", theirs.compactRevision())
                     .addKeyValue("follower-peer-id", peer.id())
                     .log("compact revision from follower must be less than or equal to leader's");
-            corrupt = true;
+            ahead = true;
         }
         if (theirs.compactRevision() == first.compactRevision() && theirs.hash() != first.hash()) {
             LOG.atWarn()
@@ -108,8 +104,7 @@ public final class PeriodicCheck {
                     .addKeyValue("follower-hash", Integer.toUnsignedLong(theirs.hash()))
                     .addKeyValue("follower-peer-id", peer.id())
                     .log("same compact revision then hashes must match");
-            corrupt = true;
         }
-        return corrupt;
+        return ahead;
     }
 }

@@ -10,7 +10,7 @@
  * time.
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/corrupt.go}. Log messages are those of etcd, because operators
- * search for them.
+ * search for them. Unlike in etcd, {@link dev.quorate.api.problem.Blame} decides which member an alarm names.
  */
 @NullMarked
 package dev.quorate.server.corruption;

@@ -4,6 +4,7 @@ package dev.quorate.server.digest;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.problem.DataOrigin;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,12 +12,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that one member knows from the comparison of writes. It is saved, and sent to peers. Not thread-safe.
  *
- * <p>The fields are the differences (1), the rulings (2), the owner (3), the installed snapshot (4) and the received
- * ones (5). Release 0.0.7 knows only the first.
+ * <p>The fields are the differences (1), the rulings (2), the owner (3), the installed snapshot (4), the received ones
+ * (5), the equalled peers (6) and the loss of an earlier record (7). Release 0.0.7 knows only the first, and 0.0.8 the
+ * first five.
  */
 @API(status = API.Status.INTERNAL)
 public final class ComparisonRecord {
@@ -25,6 +28,8 @@ public final class ComparisonRecord {
     final Map<Long, Difference> differences = new TreeMap<>(); // by peer
     final Map<Long, Ruling> rulings = new TreeMap<>(); // by member
     final Map<Long, Long> received = new TreeMap<>(); // the senders of snapshots that Raft may still install, by index
+    final Map<Long, Long> equalled = new TreeMap<>(); // see DataOrigin
+    boolean incomplete; // whether an earlier record was unreadable
     long owner; // 0 in an empty record, and in one of release 0.0.7
     long snapshotIndex; // of the last installed snapshot; 0 for none
     long snapshotSender;
@@ -80,7 +85,35 @@ public final class ComparisonRecord {
         if (sender != null) {
             snapshotIndex = index;
             snapshotSender = sender;
+            equalled.clear();
         }
+    }
+
+    /** A lost record may have named a snapshot, so the data then counts as a copy from an unknown sender. */
+    DataOrigin origin() {
+        return new DataOrigin(Math.max(snapshotIndex, incomplete ? 1 : 0), snapshotSender, equalled);
+    }
+
+    /** Takes over the result of a hash check, unless a snapshot has replaced the data since. */
+    void addEqualled(DataOrigin compared) {
+        if (compared.snapshotIndex() == origin().snapshotIndex()) {
+            compared.equalled().forEach((peer, epoch) -> equalled.merge(peer, epoch, Math::max));
+        }
+    }
+
+    /** Returns whether the owner's hash has led to a verdict that is now lifted, and both sides keep their data. */
+    boolean stillDiffers(@Nullable Ruling ruling) {
+        return ruling != null
+                && ruling.lifted()
+                && ruling.isByHash()
+                && ruling.majority().contains(owner)
+                && snapshotIndex <= ruling.last()
+                && equalled.getOrDefault(ruling.member(), 0L) < ruling.last();
+    }
+
+    void begin(long member, long after, long last, Set<Long> majority) {
+        Ruling known = rulings.get(member);
+        learn(new Ruling(member, known == null ? 1 : known.round() + 1, after, last, Long.MAX_VALUE, false, majority));
     }
 
     Bytes encode() {
@@ -92,6 +125,9 @@ public final class ComparisonRecord {
         }
         received.forEach(
                 (index, sender) -> nest(out, 5, inner -> inner.varint(1, index).varint(2, sender)));
+        equalled.forEach(
+                (peer, epoch) -> nest(out, 6, inner -> inner.varint(1, peer).varint(2, epoch)));
+        out.bool(7, incomplete);
         boolean empty = differences.isEmpty() && rulings.isEmpty() && snapshotIndex == 0 && received.isEmpty();
         return empty ? Bytes.EMPTY : out.varint(3, owner).toBytes();
     }
@@ -118,10 +154,12 @@ public final class ComparisonRecord {
                     record.snapshotIndex = fields[1];
                     record.snapshotSender = fields[2];
                 }
-                case 5 -> {
+                case 5, 6 -> {
+                    Map<Long, Long> pairs = in.field() == 5 ? record.received : record.equalled;
                     long[] fields = numbers(in.message(), new TreeSet<>());
-                    record.received.put(fields[1], fields[2]);
+                    pairs.put(fields[1], fields[2]);
                 }
+                case 7 -> record.incomplete = in.bool();
                 default -> in.skip();
             }
         }

@@ -2,6 +2,7 @@
 package dev.quorate.server.digest;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.problem.DataOrigin;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
@@ -26,6 +27,7 @@ public final class Quarantine implements SnapshotGuard {
     private final WriteSums sums;
     private final Set<Long> withheld = ConcurrentHashMap.newKeySet(); // since the last round
     private volatile Set<Long> waiting = Set.of();
+    private volatile long staleRevision;
 
     Quarantine(WriteComparison.Cluster cluster, RecordKeeper keeper, WriteSums sums) {
         this.cluster = cluster;
@@ -128,6 +130,20 @@ public final class Quarantine implements SnapshotGuard {
         }
     }
 
+    public DataOrigin origin() {
+        return keeper.current().origin();
+    }
+
+    /** Called before a snapshot is installed. The store keeps the hashes of the compactions of its former data. */
+    public void installing(long compactRevision) {
+        staleRevision = Math.max(0, compactRevision);
+    }
+
+    /** Returns the revision up to which this member's hashes may be of other data than {@link #origin} describes. */
+    long staleRevision() {
+        return keeper.current().received.isEmpty() ? staleRevision : Long.MAX_VALUE;
+    }
+
     /** Called on the apply thread when a snapshot has replaced the data, before the applied index advances. */
     public void installed(long index) {
         sums.restartAt(index);
@@ -138,7 +154,7 @@ public final class Quarantine implements SnapshotGuard {
     /** Returns a problem for each verdict, for each difference that none explains, and for each waiting follower. */
     public List<Problem> problems() {
         ComparisonRecord record = keeper.current();
-        if (record.differences.isEmpty() && record.outvoted().isEmpty()) {
+        if (record.differences.isEmpty() && record.rulings.isEmpty()) {
             return List.of();
         }
         Map<Long, String> names = new TreeMap<>(cluster.names().get());
@@ -153,6 +169,9 @@ public final class Quarantine implements SnapshotGuard {
                 String self = names.getOrDefault(cluster.memberId(), "this member");
                 found.add(ProblemCode.HASHES_DIFFER.of(
                         subject, Difference.describe(one.after(), one.last(), name, self)));
+            } else if (record.stillDiffers(ruling) && maySend()) {
+                found.add(ProblemCode.HASHES_DIFFER.of(
+                        subject, "its keys differ from those of " + name + ", whose verdict was lifted"));
             }
             if (waiting.contains(id) && !record.outvoted().isEmpty()) {
                 long leader = maySend() ? record.outvoted().get(0) : cluster.memberId();

@@ -2,6 +2,8 @@
 package dev.quorate.server.digest;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.problem.DataOrigin;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.server.runtime.RetriedWork;
@@ -20,18 +22,21 @@ final class RecordKeeper {
     private static final Logger LOG = Logs.of(RecordKeeper.class);
 
     private final WriteComparison.Cluster cluster;
+    private final Metrics metrics;
     private final RetriedWork saving = new RetriedWork(LOG, "save that members differ");
     private final RetriedWork lifting = new RetriedWork(LOG, "read the lifted verdicts");
     private final Map<Long, @Nullable ComparisonRecord> peers = new HashMap<>();
     private final AtomicBoolean queued = new AtomicBoolean();
     private final Object fileLock = new Object();
     private volatile ComparisonRecord current = new ComparisonRecord(); // never changed once it is published here
+    private String shownOrigin = "";
     private volatile Bytes saved = Bytes.EMPTY;
     private volatile WriteComparison.@Nullable Storage storage;
     private volatile Executor disk = Runnable::run;
     private volatile boolean unreadable; // peers must not take that for a new data directory
 
-    RecordKeeper(WriteComparison.Cluster cluster) {
+    RecordKeeper(WriteComparison.Cluster cluster, Metrics metrics) {
+        this.metrics = metrics;
         this.cluster = cluster;
     }
 
@@ -89,6 +94,7 @@ final class RecordKeeper {
     synchronized void change(Consumer<ComparisonRecord> change) {
         ComparisonRecord next = ComparisonRecord.decode(current.encode());
         next.owner = cluster.memberId();
+        next.incomplete |= unreadable;
         change.accept(next);
         peers.keySet().removeIf(cluster.removed()::test);
         new VerdictRules(next, peers, cluster.names().get().keySet())
@@ -104,6 +110,20 @@ final class RecordKeeper {
             }
         }
         current = next;
+        show(next.received.isEmpty() ? next.origin().text() : "");
+    }
+
+    private void show(String origin) {
+        String help = "1 for the source of this member's data, by which doctor counts copies once.";
+        if (!origin.equals(shownOrigin)) {
+            if (!shownOrigin.isEmpty()) {
+                metrics.removeGauge(DataOrigin.GAUGE, help, "origin", shownOrigin);
+            }
+            if (!origin.isEmpty()) {
+                metrics.gauge(DataOrigin.GAUGE, help, () -> 1, "origin", origin);
+            }
+            shownOrigin = origin;
+        }
     }
 
     /** Saves the record if it has changed, and looks for lifted verdicts. After a failure, the next call retries. */

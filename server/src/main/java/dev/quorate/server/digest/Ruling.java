@@ -23,6 +23,11 @@ record Ruling(long member, long round, long after, long last, long until, boolea
         return verdict().stands();
     }
 
+    /** Returns whether the range is the whole log, as it is for a hash of all keys. */
+    boolean isByHash() {
+        return after == 0;
+    }
+
     Ruling endedAt(long index) {
         return new Ruling(member, round, after, last, index, false, majority);
     }
@@ -52,7 +57,9 @@ record Ruling(long member, long round, long after, long last, long until, boolea
     String cause(String name) {
         return majority.isEmpty()
                 ? "at entry " + last + " of the log, " + name + " has installed a snapshot of an outvoted member"
-                : Difference.describe(after, last, name, "the majority");
+                : isByHash()
+                        ? "at entry " + last + " of the log, " + name + " has other keys than the majority"
+                        : Difference.describe(after, last, name, "the majority");
     }
 
     void write(ProtoWriter out) {

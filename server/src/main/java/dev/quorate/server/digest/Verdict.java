@@ -4,10 +4,10 @@ package dev.quorate.server.digest;
 import org.apiguardian.api.API;
 
 /**
- * The finding that a member has written other rows than a majority. Its data may have been wrong long before.
+ * The finding that a member has or writes other rows than a majority. Its data may have been wrong long before.
  *
  * @param member the outvoted member
- * @param after the entry before the range in which the difference showed
+ * @param after the entry before the range in which the difference showed; 0 if a hash check has found it
  * @param last the last entry of that range
  * @param until an entry by which the member was removed or its data replaced; {@link Long#MAX_VALUE} before that
  */

@@ -26,6 +26,13 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
         own.rulings.replaceAll((id, one) -> one.stands() && id != own.owner && removed.test(id)
                 ? one.endedAt(Math.max(appliedIndex, one.last()) + 1)
                 : one);
+        own.equalled.keySet().removeIf(removed::test);
+        for (Ruling one : own.rulings.values()) {
+            ComparisonRecord theirs = recordOf(one.member());
+            if (own.stillDiffers(one) && theirs != null && theirs.snapshotIndex > one.last()) {
+                own.equalled.put(one.member(), one.last()); // ends the difference, but is too old to give a vote
+            }
+        }
         followSnapshot();
         own.differences.values().removeIf(one -> removed.test(one.peer()) || isSettled(one));
         for (Difference one : own.differences.values()) {
@@ -51,7 +58,7 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
                 own.owner, (id, one) -> one.stands() && index > one.last() ? one.endedAt(index) : one);
         Ruling sender = rulingOnSender(own);
         if (sender != null && index >= sender.last() && (mine == null || mine.until() <= index)) {
-            begin(own.owner, sender.after(), index, Set.of());
+            own.begin(own.owner, sender.after(), index, Set.of());
         }
     }
 
@@ -83,6 +90,7 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
             return;
         }
         Set<Long> votes = others.filter(id -> mayVote(id, began)).collect(Collectors.toCollection(TreeSet::new));
+        votes.removeIf(id -> Stream.ofNullable(recordOf(id)).anyMatch(record -> record.stillDiffers(known)));
         if (odd != own.owner
                 && votes.stream().map(this::recordOf).anyMatch(one -> one != null && one.snapshotIndex > 0)) {
             // A peer that has not compared yet may find that the difference began before that snapshot.
@@ -92,7 +100,7 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
             });
         }
         if (2 * votes.size() > members.size()) {
-            begin(odd, range.after(), range.last(), votes);
+            own.begin(odd, range.after(), range.last(), votes);
         }
     }
 
@@ -124,12 +132,6 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
         Ruling sender = rulingOnSender(record);
         return record.snapshotIndex <= began
                 && (sender == null || sender.majority().contains(member));
-    }
-
-    private void begin(long member, long after, long last, Set<Long> majority) {
-        Ruling known = own.rulings.get(member);
-        own.learn(new Ruling(
-                member, known == null ? 1 : known.round() + 1, after, last, Long.MAX_VALUE, false, majority));
     }
 
     private @Nullable ComparisonRecord recordOf(long member) {

@@ -47,7 +47,7 @@ public final class WriteComparison {
 
     private static final String VERDICTS_CALL = "verdicts-1";
     private static final int RECORD_FIELD = 8;
-    private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(INTERVAL_SECONDS);
+    static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(INTERVAL_SECONDS);
 
     private final WriteSums sums;
     private final Cluster cluster;
@@ -57,6 +57,7 @@ public final class WriteComparison {
     private final Metrics.Counter unchecked;
     private final RecordKeeper keeper;
     private final Quarantine quarantine;
+    private final HashVotes votes;
     private final Map<Long, Long> compared = new HashMap<>(); // the last entry, by peer
     private final Set<Long> pending = new HashSet<>();
 
@@ -89,8 +90,9 @@ public final class WriteComparison {
         equal = metrics.counter(name, help, "result", "equal");
         different = metrics.counter(name, help, "result", "different");
         unchecked = metrics.counter(name, help, "result", "unchecked");
-        keeper = new RecordKeeper(cluster);
+        keeper = new RecordKeeper(cluster, metrics);
         quarantine = new Quarantine(cluster, keeper, sums);
+        votes = new HashVotes(cluster, keeper, quarantine, calls, this::informPeers);
         calls.handle(CALL, this::answer);
         calls.handle(VERDICTS_CALL, this::answer);
     }
@@ -102,6 +104,10 @@ public final class WriteComparison {
      */
     public void start(Storage file, Executor diskWork, long logSnapshotIndex) {
         keeper.load(file, diskWork, logSnapshotIndex);
+    }
+
+    public HashVotes votes() {
+        return votes;
     }
 
     public Quarantine quarantine() {
@@ -135,7 +141,7 @@ public final class WriteComparison {
                 out.bytesAlways(4, quarantine.record()).toBytes());
     }
 
-    private static CompletionStage<Bytes> refused(String reason) {
+    static CompletionStage<Bytes> refused(String reason) {
         return CompletableFuture.failedFuture(new PeerCallException(PeerCallException.Reason.REFUSED, reason));
     }
 

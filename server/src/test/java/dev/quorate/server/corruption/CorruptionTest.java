@@ -3,12 +3,15 @@ package dev.quorate.server.corruption;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.problem.Blame;
+import dev.quorate.api.problem.DataOrigin;
 import dev.quorate.schema.HashRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -46,7 +49,19 @@ class CorruptionTest {
                     .collect(Collectors.toList()));
         }
     };
-    private final CompactionCheck compactionCheck = new CompactionCheck(hashes, () -> compactions, alarms::add);
+    private final CompactionCheck compactionCheck = new CompactionCheck(hashes, () -> compactions);
+
+    /** No member has installed a snapshot. */
+    private CompletableFuture<Void> judge(Map<Long, Blame.Hash> all, boolean suspect) {
+        Map<Long, DataOrigin> origins = new TreeMap<>();
+        all.keySet().forEach(id -> origins.put(id, new DataOrigin(0, 0, Map.of())));
+        Blame blame = new Blame(peers.size() + 1, all, origins, Set.of(), Map.of());
+        all.keySet().stream().filter(id -> !blame.majorityAgainst(id).isEmpty()).forEach(alarms::add);
+        if (alarms.isEmpty() && (suspect || blame.hasDifference())) {
+            alarms.add(0L);
+        }
+        return CompletableFuture.completedFuture(null);
+    }
 
     private static HashRecord hash(long revision, int hash, long compactRevision) {
         return new HashRecord(revision, hash, compactRevision, revision);
@@ -62,8 +77,8 @@ class CorruptionTest {
 
     private List<Long> periodic() {
         alarms.clear();
-        new PeriodicCheck(hashes, () -> CompletableFuture.completedFuture(null), alarms::add)
-                .run()
+        new PeriodicCheck(hashes, () -> CompletableFuture.completedFuture(null))
+                .run(this::judge)
                 .join();
         return alarms;
     }
@@ -71,7 +86,7 @@ class CorruptionTest {
     private List<Long> compaction() {
         alarms.clear();
         asked.clear();
-        compactionCheck.run().join();
+        compactionCheck.run(this::judge).join();
         return alarms;
     }
 
@@ -102,22 +117,30 @@ class CorruptionTest {
     }
 
     @Test
-    void periodicCheckNamesAFollowerThatIsAheadOfItsLeader() {
+    void periodicCheckNamesTheClusterIfAFollowerIsAheadOfItsLeader() {
         own.add(hash(10, GOOD, 4));
         peer(2, new HashRecord(11, GOOD, 4, 10));
-        assertThat(periodic()).containsExactly(2L);
+        assertThat(periodic()).containsExactly(0L);
         peer(2, hash(10, BAD, 5));
-        assertThat(periodic()).containsExactly(2L);
+        assertThat(periodic()).containsExactly(0L);
 
         own.add(hash(12, BAD, 6)); // the leader itself has proceeded before its second hash
         assertThat(periodic()).isEmpty();
     }
 
     @Test
-    void periodicCheckNamesTheLeaderIfItsHashChanges() {
+    void periodicCheckNamesTheClusterIfTheLeadersHashChanges() {
         own.add(hash(10, GOOD, 4));
         own.add(hash(10, BAD, 4));
-        peer(2, hash(10, BAD, 4));
+        peer(2, hash(10, GOOD, 4));
+        assertThat(periodic()).containsExactly(0L);
+    }
+
+    @Test
+    void periodicCheckNamesTheLeaderIfItsFollowersAgree() {
+        own.add(hash(10, BAD, 4));
+        peer(2, hash(10, GOOD, 4));
+        peer(3, hash(10, GOOD, 4));
         assertThat(periodic()).containsExactly(1L);
     }
 

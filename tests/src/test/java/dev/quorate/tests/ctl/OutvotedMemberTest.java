@@ -27,6 +27,12 @@ class OutvotedMemberTest extends EmbeddedNodes {
     private String id = "";
 
     private void outvote(boolean autopilot) {
+        start(autopilot);
+        succeeds(odd.url, "put a --ignore-value");
+        awaitVerdict();
+    }
+
+    private void start(boolean autopilot) {
         for (Node node : nodes) {
             Path file = work.resolve(node.name + ".db");
             try (EmbeddedMember source =
@@ -45,9 +51,11 @@ class OutvotedMemberTest extends EmbeddedNodes {
             node.settings.put("storage", "bbolt");
         }
         cluster(odd, good, third);
+    }
+
+    private void awaitVerdict() {
         long member = odd.status().header().memberId();
         id = Long.toHexString(member);
-        succeeds(odd.url, "put a --ignore-value");
         Conditions.await(
                 "the saved verdicts",
                 () -> nodes.stream()
@@ -56,6 +64,32 @@ class OutvotedMemberTest extends EmbeddedNodes {
         Conditions.await(
                 "another leader",
                 () -> !List.of(0L, member).contains(odd.status().leader()));
+    }
+
+    @Test
+    void aLeaderThatFindsItsOwnHashWrongIsOutvotedBeyondTheAlarm() {
+        start(false);
+        id = Long.toHexString(odd.status().header().memberId());
+        odd.stop();
+        odd.settings.put("corrupt-check-time", "1s");
+        odd.launch().member();
+        String alarms = Conditions.retry(
+                "the alarm",
+                () -> {
+                    run(good.url + "," + third.url, "move-leader " + id);
+                    return run(good.url, "alarm list").out();
+                },
+                out -> out.contains("CORRUPT"));
+        assertThat(alarms).contains(Long.toUnsignedString(odd.status().header().memberId()));
+        awaitVerdict();
+        Conditions.await(
+                "a write",
+                () -> run(good.url, "alarm disarm").exitCode() == 0
+                        && run(good.url, "put b c").exitCode() == 0);
+        assertThat(run(odd.url, "snapshot save " + work.resolve("saved.db")).err())
+                .contains("outvoted");
+        assertThat(Doctor.at(good.url).finds("[hashes] m1: .*other keys than the majority"))
+                .contains("member remove " + id);
     }
 
     @Test

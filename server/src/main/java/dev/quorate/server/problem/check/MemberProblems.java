@@ -136,11 +136,9 @@ public final class MemberProblems {
         for (AlarmMember alarm : member.state().alarms().get(AlarmType.NONE)) {
             var owner = member.membership().member(alarm.memberId());
             String id = Long.toHexString(alarm.memberId());
+            String name = owner != null ? owner.name() : alarm.memberId() == 0 ? "the cluster" : id;
             found.add((alarm.alarm() == AlarmType.NOSPACE ? ProblemCode.ALARMS_NOSPACE : ProblemCode.ALARMS_CORRUPT)
-                    .of(
-                            id,
-                            "the alarm " + alarm.alarm() + " of " + (owner == null ? id : owner.name())
-                                    + " refuses writes"));
+                    .of(id, "the alarm " + alarm.alarm() + " of " + name + " refuses writes"));
         }
         return found;
     }

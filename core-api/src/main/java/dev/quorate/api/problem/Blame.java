@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.api.problem;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apiguardian.api.API;
+
+/**
+ * The rule that decides from hashes which member has wrong data. The leader's checks and {@code doctor} share it. ADR
+ * 0045 has the reasons. All maps are by member ID.
+ *
+ * @param members the number of all members, including those without a hash
+ * @param origins the origins that are known
+ * @param outvoted the members on which a verdict stands
+ * @param lifted the log index of each verdict that an operator has lifted
+ */
+@API(status = API.Status.INTERNAL)
+public record Blame(
+        int members,
+        Map<Long, Hash> hashes,
+        Map<Long, DataOrigin> origins,
+        Set<Long> outvoted,
+        Map<Long, Long> lifted) {
+    /** The hash of a member's keys up to a revision. */
+    public record Hash(long revision, long compactRevision, int value) {
+        boolean contradicts(Hash other) {
+            return revision == other.revision && compactRevision == other.compactRevision && value != other.value;
+        }
+    }
+
+    /** Returns whether any two members have different keys. */
+    public boolean hasDifference() {
+        return hashes.values().stream().anyMatch(one -> hashes.values().stream().anyMatch(one::contradicts));
+    }
+
+    /** Returns the members that have a hash. */
+    public Set<Long> membersWith(Hash hash) {
+        return hashes.keySet().stream()
+                .filter(id -> hash.equals(hashes.get(id)))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns the members whose common hash proves that a member is wrong; empty if there is no such proof. */
+    public Set<Long> majorityAgainst(long accused) {
+        Hash own = hashes.get(accused);
+        return hashes.values().stream()
+                .filter(other -> own != null && own.contradicts(other))
+                .map(this::membersWith)
+                .filter(side -> 2 * votes(side, accused) > members)
+                .findFirst()
+                .orElse(Set.of());
+    }
+
+    /** Returns the index of a member's last snapshot or lifted verdict. An equal hash from before that is void. */
+    public long epochOf(long member) {
+        DataOrigin origin = origins.get(member);
+        return Math.max(origin == null ? 0 : origin.snapshotIndex(), lifted.getOrDefault(member, 0L));
+    }
+
+    private long votes(Set<Long> side, long accused) {
+        boolean accepted = lifted.getOrDefault(accused, -1L) == epochOf(accused);
+        return side.stream()
+                .filter(id -> !outvoted.contains(id) && (!accepted || hasEqualled(id, accused)))
+                .flatMap(id -> sourceOf(id, Long.MAX_VALUE, accused).stream())
+                .distinct()
+                .count();
+    }
+
+    /** Follows the snapshots back to the source of the data that a member had at an index; empty if it is unknown. */
+    private Optional<Long> sourceOf(long member, long index, long accused) {
+        DataOrigin origin = origins.get(member);
+        if (origin == null || origin.snapshotIndex() >= index) {
+            return Optional.empty();
+        }
+        return origin.snapshotIndex() == 0 || hasEqualled(member, accused)
+                ? Optional.of(member)
+                : sourceOf(origin.sender(), origin.snapshotIndex(), accused);
+    }
+
+    private boolean hasEqualled(long member, long accused) {
+        DataOrigin origin = origins.get(member);
+        return origin != null
+                && origins.containsKey(accused)
+                && origin.equalled().getOrDefault(accused, -1L) >= epochOf(accused);
+    }
+}
