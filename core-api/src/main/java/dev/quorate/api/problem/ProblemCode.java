@@ -80,6 +80,8 @@ public enum ProblemCode {
     BACKUP_CONFLICT("give that cluster a backup location of its own, and move its backups away"),
     BACKUP_LOG("make the backup location reachable and writable; the leader then catches up by itself"),
     BACKUP_OUTVOTED("keep the backup location reachable and writable; the members then continue by themselves"),
+    BACKUP_UNTRUSTED(
+            "keep the backup location writable, and end any alarm CORRUPT; the leader then writes a full backup"),
     CERTIFICATES_EXPIRY("renew it; if it is a CA that is no longer needed, remove it from its file"),
     CERTIFICATES_INVALID("replace the certificate and its key"),
     AUTOPILOT_WAITS("the autopilot continues by itself once the cause is gone"),

@@ -12,12 +12,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.apiguardian.api.API;
 
 /** Reads the page {@code /problems} of a member. The details of a problem become part of its cause. */
-final class ProblemPage {
+@API(status = API.Status.INTERNAL)
+public final class ProblemPage {
     private ProblemPage() {}
 
-    static List<Problem> parse(String page) throws IOException {
+    public static List<Problem> parse(String page) throws IOException {
         List<Problem> all = new ArrayList<>();
         Map<String, String> fields = new HashMap<>();
         try (JsonParser json = new JsonFactory().createParser(page)) {

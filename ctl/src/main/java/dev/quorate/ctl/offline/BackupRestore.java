@@ -95,6 +95,9 @@ final class BackupRestore {
         Path parent = Path.of(arguments.isSet("temp-dir") ? arguments.text("temp-dir") : usual);
         LiveHash cluster = arguments.isSet("endpoints") ? new LiveHash(arguments, console) : null;
         run(parent, cluster == null ? List.of() : cluster.peerUrls(), (timelines, point, scratch) -> {
+            if (cluster != null) {
+                cluster.distrust(point.timelineId()).ifPresent(this::warn);
+            }
             if (cluster != null && time == null) {
                 cluster.prefetch(
                         arguments.isSet("rev")
@@ -164,7 +167,7 @@ final class BackupRestore {
         }
     }
 
-    private static void download(Runnable task) {
+    static void download(Runnable task) {
         Thread thread = new Thread(task, "quoratectl-download");
         thread.setDaemon(true);
         thread.start();

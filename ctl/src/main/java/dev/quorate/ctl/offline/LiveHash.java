@@ -5,27 +5,38 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
+import dev.quorate.ctl.doctor.ProblemPage;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.session.Session;
 import dev.quorate.server.offline.StoredKeys;
+import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Compares a restored file with the running cluster. Only hashes with the same compact revision are comparable. */
 final class LiveHash {
     private final Session session;
+    private final Console console;
     private @Nullable HashKvResponse hash;
     private long clusterRevision;
     private String failure = "";
 
     LiveHash(Arguments arguments, Console console) {
         session = Session.of(arguments, console);
+        this.console = console;
     }
 
     /** Returns the peer URLs of the cluster; none if it does not answer, which the comparison then reports. */
@@ -41,6 +52,59 @@ final class LiveHash {
         } catch (EtcdException e) {
             return List.of();
         }
+    }
+
+    /**
+     * Returns why the leader distrusts the latest backup of a timeline, or why that is unknown; empty if it trusts it.
+     */
+    Optional<String> distrust(TimelineId timeline) {
+        CompletableFuture<Optional<String>> answer = CompletableFuture.supplyAsync(
+                () -> leaderProblems().stream()
+                        .filter(one -> one.isCurrent()
+                                && ProblemCode.BACKUP_UNTRUSTED.is(one)
+                                && one.subject().equals(timeline.toString()))
+                        .map(one -> one.cause() + "; " + one.remedy())
+                        .findFirst(),
+                BackupRestore::download);
+        String unknown = "cannot ask the leader whether it trusts the latest backup: ";
+        return Client.await(answer.exceptionally(e -> Optional.of(unknown + FailureText.of(e)))
+                .completeOnTimeout(
+                        Optional.of(unknown + "no response within --command-timeout"),
+                        session.commandDeadline().remainingNanos(),
+                        TimeUnit.NANOSECONDS));
+    }
+
+    /** An advertised URL may lead to another member, so the status at each URL must be the leader's. */
+    private List<Problem> leaderProblems() {
+        List<String> urls = new ArrayList<>(session.settings().endpoints());
+        long leader;
+        try (Client client = session.client()) {
+            leader = client.within(session.commandDeadline())
+                    .maintenance(member -> member.status())
+                    .leader();
+            client.within(session.commandDeadline()).cluster(cluster -> cluster.memberList(false)).members().stream()
+                    .filter(member -> member.id() == leader)
+                    .forEach(member -> urls.addAll(member.clientUrls()));
+        }
+        String error = "no endpoint leads to it";
+        for (String url : urls) {
+            try (Client client = session.client(url)) {
+                Client.await(client.services().channel()); // fails at once, whereas a call would be retried
+                if (client.within(session.commandDeadline())
+                                .maintenance(member -> member.status())
+                                .header()
+                                .memberId()
+                        == leader) {
+                    return ProblemPage.parse(session.settings()
+                            .channels()
+                            .get(url, "/problems", "", console.resources()::add, chain -> {})
+                            .body());
+                }
+            } catch (IOException | RuntimeException e) {
+                error = FailureText.of(e);
+            }
+        }
+        throw failed(error);
     }
 
     /** Returns the revision of the cluster when the hash was asked for. */

@@ -7,6 +7,7 @@ import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.io.TimelineExchange;
 import java.util.List;
+import java.util.Set;
 
 /** The cluster as the scheduled backups see it. The running member implements it. Thread-safe. */
 interface BackedUpCluster extends TimelineExchange.Cluster {
@@ -19,6 +20,14 @@ interface BackedUpCluster extends TimelineExchange.Cluster {
 
     /** Returns the verdicts that stand, and the latest that have ended. Does not block. */
     List<Verdict> verdicts();
+
+    /** Returns an ID for each of the latest lifted verdicts. Does not block. */
+    Set<Long> lifts();
+
+    /** Returns the index of the last snapshot that has replaced this member's data; 0 for none. Does not block. */
+    long snapshotIndex();
+
+    boolean hasCorruptAlarm();
 
     /** Returns whether the data of this member is known to be wrong. */
     default boolean isOutvoted() {

@@ -114,6 +114,10 @@ public final class BackupCatalog {
             return Objects.requireNonNull(known).position().index();
         }
 
+        long serial() {
+            return Objects.requireNonNull(origin()).timeline().serial();
+        }
+
         LogLink link() {
             return new LogLink(
                     index(),
@@ -346,7 +350,9 @@ public final class BackupCatalog {
     static List<Entry> basesOf(List<Entry> backups, TimelineId timeline) {
         return backups.stream()
                 .filter(backup -> backup.isBase() && backup.isOf(timeline))
-                .sorted(Comparator.comparingLong(Entry::index).reversed())
+                .sorted(Comparator.comparingLong(Entry::index)
+                        .thenComparingLong(Entry::serial)
+                        .reversed())
                 .toList();
     }
 

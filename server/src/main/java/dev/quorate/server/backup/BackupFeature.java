@@ -2,6 +2,7 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.inbound.SnapshotStream;
+import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.files.DurableFiles;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -144,6 +146,21 @@ public final class BackupFeature implements MemberFeature {
         @Override
         public List<Verdict> verdicts() {
             return member.verdicts();
+        }
+
+        @Override
+        public Set<Long> lifts() {
+            return member.quarantine().lifts();
+        }
+
+        @Override
+        public long snapshotIndex() {
+            return member.quarantine().snapshotIndex();
+        }
+
+        @Override
+        public boolean hasCorruptAlarm() {
+            return member.state().alarms().isActive(AlarmType.CORRUPT);
         }
 
         @Override

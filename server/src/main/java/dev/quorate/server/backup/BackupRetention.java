@@ -121,6 +121,7 @@ record BackupRetention(
                         backup -> isOfTimeline(backup) ? ancestors.size() : ancestors.indexOf(backup.timelineId()))
                 .thenComparing(backup -> known(backup).position())
                 .thenComparing(backup -> !isFuture(backup))
+                .thenComparingLong(Entry::serial)
                 .thenComparing(Entry::name);
     }
 

@@ -57,7 +57,8 @@ final class BackupWriter {
                 .mapToLong(Verdict::last)
                 .max()
                 .orElse(0);
-        BackupOrigin.Writer self = new BackupOrigin.Writer(host.cluster().memberId(), lastVerdict, false);
+        BackupOrigin.Writer self = new BackupOrigin.Writer(
+                host.cluster().memberId(), lastVerdict, false, host.cluster().lifts());
         Draft draft = new Draft();
         String name = putWithinSpace(timeline.id(), draft);
         BackupOrigin origin =

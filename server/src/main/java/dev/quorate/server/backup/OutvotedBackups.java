@@ -102,6 +102,11 @@ final class OutvotedBackups {
                 || verdicts.stream().anyMatch(verdict -> verdict.last() > known);
     }
 
+    /** Returns whether another backup would only have the alarm {@code CORRUPT} again. */
+    synchronized boolean awaitsDisarm() {
+        return alarmed && host.cluster().hasCorruptAlarm();
+    }
+
     /** A member that has joined after the verdicts have ended may begin with an empty directory. */
     private boolean isFirstBackup() {
         return bases != null
@@ -118,7 +123,7 @@ final class OutvotedBackups {
                     .of("the leader is outvoted, so it writes no full backup, and those that it has written to "
                             + location + " may have wrong data")
                     .withRemedy("make another voter available; it takes the leadership, and writes a full backup"));
-        } else if (leader && needsBackup() && alarmed && error.isEmpty()) {
+        } else if (leader && needsBackup() && awaitsDisarm() && error.isEmpty()) {
             return Optional.of(
                     ProblemCode.BACKUP_OUTVOTED
                             .of(

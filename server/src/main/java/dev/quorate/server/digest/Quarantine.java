@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 
 /** Keeps the data of outvoted members from being copied, and reports the verdicts. Thread-safe. */
@@ -79,6 +80,19 @@ public final class Quarantine implements SnapshotGuard {
                                 .filter(this::isOutvoted)
                                 .count()
                         <= 1;
+    }
+
+    /** Returns the index of the last snapshot that this member has installed; 0 for none. */
+    public long snapshotIndex() {
+        return keeper.current().snapshotIndex;
+    }
+
+    /** Returns an ID for each lifted verdict. The records of backups store these IDs. */
+    public Set<Long> lifts() {
+        return keeper.current().rulings.values().stream()
+                .filter(Ruling::lifted)
+                .map(one -> one.member() + one.round())
+                .collect(Collectors.toSet());
     }
 
     /** Returns the encoded {@link ComparisonRecord} of this member. */

@@ -5,8 +5,10 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.server.timeline.Ancestry.Root;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Encodes the messages {@code Timeline} and {@code Status} of {@code timeline.proto}. Only here does the ID 0 occur.
@@ -96,14 +98,17 @@ final class TimelineCodec {
     }
 
     static Bytes encode(TimelineStatus status) {
-        return new ProtoWriter()
+        ProtoWriter out = new ProtoWriter()
                 .varint(1, status.lastMillis())
                 .bool(2, status.writing())
                 .bytes(3, encode(status.held()))
                 .bytes(4, encode(new Fields(NO_ID, status.lastSerial(), Ancestry.NONE.seeing(status.visible()))))
                 .varint(5, status.restorableIndex())
                 .varint(6, status.restorableMillis())
-                .toBytes();
+                .varint(7, status.base().serial())
+                .bool(8, status.base().replaced());
+        status.base().writers().stream().sorted().forEach(id -> out.varintAlways(9, id));
+        return out.toBytes();
     }
 
     static TimelineStatus decodeStatus(Bytes message) {
@@ -111,6 +116,9 @@ final class TimelineCodec {
         boolean writing = false;
         long index = 0;
         long millis = 0;
+        long serial = 0;
+        boolean replaced = false;
+        Set<Long> writers = new HashSet<>();
         TimelineState held = Ancestry.NONE;
         Fields visible = decodeFields(Bytes.EMPTY);
         for (ProtoReader in = new ProtoReader(message); in.next(); ) {
@@ -121,9 +129,20 @@ final class TimelineCodec {
                 case 4 -> visible = decodeFields(in.bytes());
                 case 5 -> index = in.varint();
                 case 6 -> millis = in.varint();
+                case 7 -> serial = in.varint();
+                case 8 -> replaced = in.bool();
+                case 9 -> writers.add(in.varint());
                 default -> in.skip();
             }
         }
-        return new TimelineStatus(held, writing, lastMillis, visible.serial, visible.ancestry.seen(), index, millis);
+        return new TimelineStatus(
+                held,
+                writing,
+                lastMillis,
+                visible.serial,
+                visible.ancestry.seen(),
+                index,
+                millis,
+                new TimelineStatus.Base(serial, writers, replaced));
     }
 }

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
@@ -68,7 +69,9 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
         final ArchiveLog log;
         final List<ArchiveMember> members = new ArrayList<>();
         final Map<Long, ArchiveLog> wrongData = new HashMap<>(); // by member
+        final Map<Long, Long> snapshots = new HashMap<>(); // the last installed index, by member
         List<Verdict> verdicts = List.of();
+        Set<Long> lifts = Set.of();
         int leader;
         long misledMillis; // when the names in a location last promised more than this log can restore
         long restorable; // the last index that the locations have
@@ -159,6 +162,21 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
     @Override
     public List<Verdict> verdicts() {
         return cluster.verdicts;
+    }
+
+    @Override
+    public Set<Long> lifts() {
+        return cluster.lifts;
+    }
+
+    @Override
+    public long snapshotIndex() {
+        return cluster.snapshots.getOrDefault(id, 0L);
+    }
+
+    @Override
+    public boolean hasCorruptAlarm() {
+        return false;
     }
 
     @Override

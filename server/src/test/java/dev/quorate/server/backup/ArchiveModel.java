@@ -68,7 +68,7 @@ final class ArchiveModel {
     final Set<String> events = new TreeSet<>();
     final List<ArchiveLocation> locations = new ArrayList<>();
     final List<Lineage.Fork> skipped = new ArrayList<>(); // revisions
-    final Duration interval;
+    Duration interval;
     final int retention;
     final int sliceEntries;
     final long electionMillis;

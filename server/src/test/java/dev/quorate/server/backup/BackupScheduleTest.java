@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -77,6 +78,9 @@ class BackupScheduleTest {
     private final List<Long> called = new ArrayList<>();
     private Runnable duringWrite = () -> {};
     private List<Verdict> verdicts = List.of();
+    private Set<Long> lifts = Set.of();
+    private boolean alarm;
+    private long clockErrorMillis;
     private int retention = 2;
     private String rows = ROWS;
     private String content = "good";
@@ -100,6 +104,21 @@ class BackupScheduleTest {
         @Override
         public List<Verdict> verdicts() {
             return verdicts;
+        }
+
+        @Override
+        public Set<Long> lifts() {
+            return lifts;
+        }
+
+        @Override
+        public long snapshotIndex() {
+            return 0;
+        }
+
+        @Override
+        public boolean hasCorruptAlarm() {
+            return alarm;
         }
 
         @Override
@@ -177,7 +196,7 @@ class BackupScheduleTest {
 
             @Override
             public long wallMillis() {
-                return now.toEpochMilli();
+                return now.toEpochMilli() + clockErrorMillis;
             }
         };
         history.set(HISTORY.withSerial(Timelines.serialOf(history.get())));
@@ -217,7 +236,7 @@ class BackupScheduleTest {
     }
 
     private static TimelineStatus status(long lastMillis, boolean running) {
-        return new TimelineStatus(HISTORY, running, lastMillis, 0, SeenBackups.NONE, 0, 0);
+        return new TimelineStatus(HISTORY, running, lastMillis, 0, SeenBackups.NONE, 0, 0, TimelineStatus.Base.NONE);
     }
 
     private void addBackup(String name, @Nullable Timeline writer) throws IOException {
@@ -664,12 +683,33 @@ class BackupScheduleTest {
         leader = true;
         pass(INTERVAL);
         rows = TextSnapshots.rows(List.of(1L, 2L, 3L), List.of(), 5, false, true);
+        alarm = true;
         verdicts = List.of(new Verdict(2, 3, 4, Long.MAX_VALUE));
         pass(Duration.ofMinutes(5));
         assertThat(schedule().problems().toString()).contains("backup.outvoted", "alarm CORRUPT", "disarm");
+        List<String> before = files();
+        pass(Duration.ofMinutes(6));
+        assertThat(files()).isEqualTo(before);
 
         rows = ROWS;
-        pass(Duration.ofMinutes(5));
+        alarm = false;
+        pass(Duration.ofSeconds(10));
         assertThat(schedule().problems()).isEmpty();
+    }
+
+    @Test
+    void writesOneBackupForEachLiftedVerdictEvenIfIdleAndTheClockStepsBack() {
+        leader = true;
+        pass(Duration.ofSeconds(10));
+        for (long lift : List.of(7L, 3L)) {
+            List<String> before = files();
+            clockErrorMillis -= 40_000;
+            lifts = Set.of(lift);
+            assertThat(schedule().problems().toString()).contains("backup.untrusted", "a verdict was lifted");
+
+            pass(Duration.ofSeconds(25));
+            assertThat(files()).filteredOn(name -> !before.contains(name)).hasSize(1);
+            assertThat(schedule().problems()).isEmpty();
+        }
     }
 }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -149,6 +150,21 @@ final class ModelCluster {
         @Override
         public List<Verdict> verdicts() {
             return List.of();
+        }
+
+        @Override
+        public Set<Long> lifts() {
+            return Set.of();
+        }
+
+        @Override
+        public long snapshotIndex() {
+            return 0;
+        }
+
+        @Override
+        public boolean hasCorruptAlarm() {
+            return false;
         }
 
         @Override

@@ -47,7 +47,8 @@ import java.util.Set;
 /**
  * The part of the {@link ArchiveModel} in which one member has wrong data, and often wrong revisions. The member may
  * lead and write backups before it is outvoted. The cluster then lives with the verdict through leader changes,
- * restarts and faults of the location, until the operator ends it in one of three ways.
+ * restarts and faults of the location, until the operator ends it in one of three ways. At last, wrong data is
+ * discarded without a verdict on it.
  */
 final class OutvotedModel {
     enum Rule {
@@ -59,7 +60,9 @@ final class OutvotedModel {
         MARKS("the log of a good leader continues with the revision of its backup"),
         KEPT("until a good backup exists, retention only makes room"),
         AT_ONCE("a good leader writes a backup at once"),
-        ENDS("after the remedy, the backups are right and nothing is reported");
+        ENDS("after the remedy, the backups are right and nothing is reported"),
+        DISCARDED("the latest backup has no data that the cluster has discarded"),
+        ONCE("discarded data causes at most one backup in each location");
 
         private final String text;
 
@@ -128,6 +131,7 @@ final class OutvotedModel {
             }
             remedy(place);
             checkEnd(place);
+            discard(world.random.nextInt(3));
             return applied;
         } finally {
             world.close();
@@ -223,6 +227,7 @@ final class OutvotedModel {
             setFault(Fault.NONE);
             pass(8);
             cluster.verdicts = List.of();
+            cluster.lifts = Set.of(1L);
         } else {
             world.elect(cluster, (place + 1) % 3);
             if (way == 1) {
@@ -263,6 +268,47 @@ final class OutvotedModel {
                         && location.stored.keySet().stream().noneMatch(name -> name.startsWith(".outvoted-backup")),
                 Rule.ENDS,
                 location.stored.keySet());
+    }
+
+    /** A member with wrong data writes the latest backup, and no verdict ever names it. */
+    private void discard(int place) throws IOException {
+        cluster.verdicts = List.of();
+        world.interval = Duration.ofHours(6); // so that no scheduled backup hides a missing one
+        for (int each = 0; each < 3; each++) {
+            world.restart(cluster, each);
+        }
+        plant(place);
+        world.nowMillis += world.interval.toMillis();
+        world.elect(cluster, place);
+        pass(ArchiveModel.PROGRESS_SECONDS);
+        int way = world.random.nextInt(4);
+        if (way < 2 && world.oneIn(3)) {
+            forgetWriters();
+        }
+        world.elect(cluster, (place + 1) % 3);
+        pass(world.oneIn(2) ? 0 : 8);
+        long backups = world.rules.backupsWritten;
+        switch (way) {
+            case 0 -> {
+                cluster.log.changeMember(ConfChange.Type.REMOVE_NODE, odd);
+                world.join(cluster, place, Ancestry.NONE);
+            }
+            case 1 -> cluster.snapshots.put(odd, cluster.log.lastIndex());
+            case 2 -> new ArchiveMember(world, cluster, place, odd, Ancestry.NONE, cluster.members.get(place).dropped);
+            default -> cluster.lifts = Set.of(1L, 2L); // the operator has chosen the other side
+        }
+        cluster.wrongData.clear();
+        boolean idle = world.oneIn(2);
+        for (int round = 0; round < 4; round++) {
+            world.nowMillis += 60_000; // the pause between two checks of the location
+            for (int second = 0; second < ArchiveModel.PROGRESS_SECONDS; second++) {
+                step(!idle);
+            }
+            require(isRight(bootstrap()) && problems().isEmpty(), Rule.DISCARDED, way + " " + problems());
+            world.restart(cluster, cluster.leader);
+            world.elect(cluster, world.random.nextInt(3));
+        }
+        require(world.rules.backupsWritten - backups <= world.locations.size(), Rule.ONCE, way);
     }
 
     private List<?> problems() {

@@ -123,7 +123,8 @@ class StoredFormatsTest {
         Files.createFile(folder.resolve(".outvoted-0000000000000003-000000000000000d"));
         BackupCatalog catalog = BackupCatalog.beside(backup, new TextSnapshots());
         assertThat(catalog.list().get(0).origin())
-                .isEqualTo(new BackupOrigin(HISTORY, OWNER, 15, true, 16, new BackupOrigin.Writer(13, 9, true)));
+                .isEqualTo(
+                        new BackupOrigin(HISTORY, OWNER, 15, true, 16, new BackupOrigin.Writer(13, 9, true, Set.of())));
         assertThat(catalog.read(catalog.log(HISTORY.id(), 12).get(0)).writer()).isEqualTo(13);
         assertThat(catalog.markersOf(HISTORY.id(), 13)).hasSize(1);
         assertThat(catalog.markersOf(HISTORY.id(), 14)).isEmpty();

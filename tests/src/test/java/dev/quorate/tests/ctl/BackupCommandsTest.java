@@ -116,7 +116,7 @@ class BackupCommandsTest {
         return run(work, line, false);
     }
 
-    private static Program run(Path folder, String line, boolean interrupt) {
+    static Program run(Path folder, String line, boolean interrupt) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Console console = new Console(

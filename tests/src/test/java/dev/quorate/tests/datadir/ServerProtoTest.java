@@ -90,12 +90,20 @@ class ServerProtoTest {
     void describesTheStatusOfATimeline() throws Exception {
         DynamicMessage message = parse(
                 "Status",
-                "restorable_index: 14 restorable_millis: 15 last_millis: 9 writing: true timeline { " + TIMELINE
-                        + " } visible { millis: 10 serial: 11 seen { timeline: 3 term: 12 index: 13 } }");
+                "base_serial: 16 base_replaced: true base_writers: 17 base_writers: 18 "
+                        + "restorable_index: 14 restorable_millis: 15 last_millis: 9 writing: true timeline { "
+                        + TIMELINE + " } visible { millis: 10 serial: 11 seen { timeline: 3 term: 12 index: 13 } }");
         TimelineStatus status = TimelineStatus.decode(bytesOf(message));
         assertThat(status)
                 .isEqualTo(new TimelineStatus(
-                        DECODED, true, 9, 11, new SeenBackups(Map.of(DECODED.id(), new Position(12, 13)), 10), 14, 15));
+                        DECODED,
+                        true,
+                        9,
+                        11,
+                        new SeenBackups(Map.of(DECODED.id(), new Position(12, 13)), 10),
+                        14,
+                        15,
+                        new TimelineStatus.Base(16, Set.of(17L, 18L), true)));
         assertEncodes(message, status.encode());
     }
 
@@ -117,7 +125,7 @@ class ServerProtoTest {
                 "Snapshot",
                 "revision: 4 millis: 9 origin { timeline { " + TIMELINE
                         + " } token_hash: 1 peer_urls: 'http://a:2380' millis: 2 scheduled: true entry_hash: 3"
-                        + " writer: 5 last_verdict: 6 outvoted: true }");
+                        + " writer: 5 last_verdict: 6 outvoted: true lifts: 7 lifts: 8 }");
         KnownSnapshot known = KnownSnapshot.decode(bytesOf(record));
         assertThat(known.origin())
                 .isEqualTo(new BackupOrigin(
@@ -126,7 +134,7 @@ class ServerProtoTest {
                         2,
                         true,
                         3,
-                        new BackupOrigin.Writer(5, 6, true)));
+                        new BackupOrigin.Writer(5, 6, true, Set.of(7L, 8L))));
         assertEncodes(record, known.encode());
 
         DynamicMessage message = parse("Segment", """

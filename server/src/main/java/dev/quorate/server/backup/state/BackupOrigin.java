@@ -29,17 +29,23 @@ public record BackupOrigin(
      * @param member 0 if it is not known, as up to release 0.0.7
      * @param lastVerdict the last entry about which the member knew a verdict; 0 for none
      * @param outvoted whether the member was outvoted later. A marker stores that, since a record never changes
+     * @param lifts the IDs of the lifted verdicts that the member knew
      */
     @API(status = API.Status.INTERNAL)
-    public record Writer(long member, long lastVerdict, boolean outvoted) {}
+    public record Writer(long member, long lastVerdict, boolean outvoted, Set<Long> lifts) {}
 
     public BackupOrigin(Timeline timeline, BackupOwner owner, long millis, boolean scheduled) {
-        this(timeline, owner, millis, scheduled, 0, new Writer(0, 0, false));
+        this(timeline, owner, millis, scheduled, 0, new Writer(0, 0, false, Set.of()));
     }
 
     BackupOrigin asOutvoted() {
         return new BackupOrigin(
-                timeline, owner, millis, scheduled, entryHash, new Writer(writer.member, writer.lastVerdict, true));
+                timeline,
+                owner,
+                millis,
+                scheduled,
+                entryHash,
+                new Writer(writer.member, writer.lastVerdict, true, writer.lifts));
     }
 
     Bytes encode() {
@@ -53,6 +59,7 @@ public record BackupOrigin(
                 .varint(8, writer.lastVerdict)
                 .bool(9, writer.outvoted);
         owner.peerUrls().stream().sorted().forEach(url -> out.stringAlways(3, url));
+        writer.lifts.stream().sorted().forEach(id -> out.varintAlways(10, id));
         return out.toBytes();
     }
 
@@ -66,6 +73,7 @@ public record BackupOrigin(
         long member = 0;
         long lastVerdict = 0;
         boolean outvoted = false;
+        Set<Long> lifts = new HashSet<>();
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
             switch (in.field()) {
                 case 1 -> state = TimelineState.decode(in.bytes());
@@ -77,6 +85,7 @@ public record BackupOrigin(
                 case 7 -> member = in.varint();
                 case 8 -> lastVerdict = in.varint();
                 case 9 -> outvoted = in.bool();
+                case 10 -> lifts.add(in.varint());
                 default -> in.skip();
             }
         }
@@ -89,6 +98,6 @@ public record BackupOrigin(
                 millis,
                 scheduled,
                 entryHash,
-                new Writer(member, lastVerdict, outvoted));
+                new Writer(member, lastVerdict, outvoted, lifts));
     }
 }

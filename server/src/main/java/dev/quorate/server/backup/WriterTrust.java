@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.backup;
+
+import dev.quorate.server.backup.BackupCatalog.Entry;
+import dev.quorate.server.timeline.Timeline;
+import dev.quorate.server.timeline.TimelineId;
+import dev.quorate.server.timeline.TimelineStatus;
+import dev.quorate.server.timeline.TimelineStatus.Base;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether the latest full backup may have data that the cluster has since discarded. An operator can replace a
+ * wrong member without a verdict, so every replacement counts. Thread-safe, and does not block.
+ *
+ * <p>A new backup of the leader ends every doubt: it has the highest serial, the leader's current data, and the lifted
+ * verdicts in its record. So restarts and leader changes repeat no backup, even if the index does not advance.
+ */
+final class WriterTrust {
+    private final BackedUpCluster cluster;
+    private long firstSerial; // this member's backups with a lower serial come from an earlier data directory
+    private @Nullable TimelineId timeline; // null until this member has read the location as the leader
+    private Base own = Base.NONE; // in this member's location, where its log archive continues it
+    private Set<Long> lifts = Set.of(); // in the record of that backup
+    private Base latest = Base.NONE; // in any member's location; kept when that member stops responding
+
+    WriterTrust(BackupHost host) {
+        cluster = host.cluster();
+        firstSerial = host.exchange().held() instanceof Timeline ? 0 : Long.MAX_VALUE;
+    }
+
+    /** Describes the latest backup in a listing. Only its writer knows whether its data was replaced. */
+    synchronized Base describe(TimelineId id, List<Entry> backups) {
+        Entry backup = BackupCatalog.basesOf(backups, id).stream().findFirst().orElse(null);
+        if (backup == null) {
+            return Base.NONE;
+        }
+        long writer = Objects.requireNonNull(backup.origin()).writer().member();
+        Set<Long> writers = writer == 0 ? backup.latest().content().currentIds() : Set.of(writer);
+        boolean replaced = cluster.snapshotIndex() > backup.index() || (writer != 0 && backup.serial() < firstSerial);
+        return new Base(backup.serial(), writers, replaced && writers.contains(cluster.memberId()));
+    }
+
+    /** Notes what this member has found as the leader. */
+    synchronized void found(TimelineId id, List<Entry> backups, List<TimelineStatus> members) {
+        own = describe(id, backups);
+        lifts = BackupCatalog.basesOf(backups, id).stream()
+                .findFirst()
+                .map(backup -> Objects.requireNonNull(backup.origin()).writer().lifts())
+                .orElse(Set.of());
+        latest = members.stream()
+                .filter(member -> member.held().is(id))
+                .map(TimelineStatus::base)
+                .reduce(id.equals(timeline) ? later(latest, own) : own, WriterTrust::later);
+        timeline = id;
+    }
+
+    private static Base later(Base one, Base other) {
+        return other.serial() > one.serial() || (other.serial() == one.serial() && other.replaced()) ? other : one;
+    }
+
+    /** Called before this member writes a backup. A new timeline may begin with a lower serial. */
+    synchronized void writing(long serial) {
+        firstSerial = Math.min(firstSerial, serial);
+    }
+
+    synchronized void follow() {
+        timeline = null;
+    }
+
+    /** Returns why the leader needs a new full backup; empty if it needs none. */
+    synchronized String doubt() {
+        if (timeline == null) {
+            return "";
+        } else if (hasLeft(own) || hasLeft(latest)) {
+            return "the writer of the latest full backup has left the cluster";
+        } else if (own.replaced() || latest.replaced()) {
+            return "the writer of the latest full backup has had its data replaced";
+        }
+        return lifts.containsAll(cluster.lifts()) ? "" : "a verdict was lifted after the latest full backup";
+    }
+
+    private boolean hasLeft(Base backup) {
+        List<Long> peers = cluster.otherMembers();
+        return backup.writers().stream().anyMatch(id -> id != cluster.memberId() && !peers.contains(id));
+    }
+}
