@@ -3,6 +3,7 @@ package dev.quorate.ctl.session;
 
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.model.MemberListResponse;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.io.Console;
@@ -32,17 +33,17 @@ public final class Endpoints {
         if (!arguments.bool(FLAG.name())) {
             return session.endpoints();
         }
-        return startedMembers(session, session.commandDeadline(), console).stream()
+        return startedMembers(session, session.commandDeadline(), console).members().stream()
                 .flatMap(member -> member.clientUrls().stream())
                 .toList();
     }
 
     /** Returns the members that have a client URL, and warns of the others. */
-    public static List<Member> startedMembers(Session session, Deadline deadline, Console console) {
+    public static MemberListResponse startedMembers(Session session, Deadline deadline, Console console) {
         List<Member> started = new ArrayList<>();
         try (Client client = session.client().within(deadline)) {
-            for (Member member :
-                    client.cluster(cluster -> cluster.memberList(true)).members()) {
+            MemberListResponse list = client.cluster(cluster -> cluster.memberList(true));
+            for (Member member : list.members()) {
                 if (member.clientUrls().isEmpty()) {
                     console.err()
                             .println("warning: skipping the member " + Long.toHexString(member.id())
@@ -52,11 +53,11 @@ public final class Endpoints {
                     started.add(member);
                 }
             }
+            return new MemberListResponse(list.header(), started);
         } catch (EtcdException e) {
             throw new ExitException(
                     ExitException.FAILED,
                     "failed to fetch endpoints from etcd cluster member list: " + ErrorText.of(e));
         }
-        return started;
     }
 }

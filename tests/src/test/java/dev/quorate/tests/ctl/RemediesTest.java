@@ -158,6 +158,42 @@ class RemediesTest extends EmbeddedNodes {
     }
 
     @Test
+    void defragmentsEachVoterOnceAndNoOtherClusterWhereverItsUrlsLead() {
+        List<Node> members = List.of(new Node(), new Node(), new Node());
+        Node foreign = single();
+        try {
+            nodes.remove(foreign);
+            String shared = node(1).url + "," + foreign.url;
+            String own = "http://localhost:" + node(2).port; // follows the shared URLs in the sorted list
+            members.forEach(one -> one.settings.put("advertise-client-urls", shared));
+            node(2).settings.put("advertise-client-urls", shared + "," + own);
+            cluster(node(1));
+            InProcessCtl ctl = new InProcessCtl(node(1).url);
+            String first = Long.toHexString(node(1).status().header().memberId());
+            String third = Long.toHexString(node(3).status().header().memberId());
+
+            Program open = ctl.run("defrag --running-voters", "");
+            for (String line : List.of("user add root:secret", "auth enable")) {
+                assertThat(ctl.run(line, "").exitCode()).isZero();
+            }
+            Program withLogin = ctl.run("defrag --running-voters --user=root:secret --dial-timeout=10s", "");
+
+            for (Program defrag : List.of(open, withLogin)) {
+                assertThat(defrag.exitCode()).as(defrag.err()).isZero();
+                assertThat(defrag.out()).hasLineCount(2).contains(node(1).url, own);
+                assertThat(defrag.err())
+                        .containsOnlyOnce("skipping")
+                        .contains(
+                                "skipping the member " + third,
+                                node(1).url + ", which leads to the member " + first,
+                                foreign.url + ", which leads to another cluster");
+            }
+        } finally {
+            foreign.stop();
+        }
+    }
+
+    @Test
     void failsToDefragmentIfNoAdvertisedUrlResponds() {
         Node hidden = new Node("advertise-client-urls=http://127.0.0.1:" + FreePort.next());
         cluster(hidden);
