@@ -21,9 +21,12 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,6 +148,90 @@ class SettingsTest {
                         of(Map.of("database-url", url, "wal-dir", "wal", "initial-cluster-state", "existing"), Map.of())
                                 ::member)
                 .hasMessageContainingAll("do not apply", "--wal-dir", "--initial-cluster-state");
+    }
+
+    private static void assertWarns(Settings settings, String... parts) {
+        settings.member();
+        assertThat(settings.warnings())
+                .singleElement()
+                .asString()
+                .contains(parts)
+                .doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"QUORATE_DATABASE_URL", "ETCD_DATABASE_URL", "database-url"})
+    void createsNoRaftStoreIfAFileOverridesTheDatabaseUrl(String name, @TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("c.yaml"), "data-dir: " + folder);
+        Map<String, String> line = new HashMap<>(Map.of("config-file", file.toString()));
+        Map<String, String> environment = new HashMap<>();
+        (name.contains("-") ? line : environment).put(name, "postgres://app:secret@db/app");
+        Path wal = Files.createDirectories(folder.resolve("member/wal")); // such as a new mount
+
+        assertThatThrownBy(of(line, environment)::member)
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContainingAll(name, "new Raft store")
+                .hasMessageNotContaining("secret");
+
+        Files.createFile(wal.resolve("0000000000000000-0000000000000000.wal"));
+        assertWarns(of(line, environment), name, "configuration file", "the log is in Raft");
+
+        Files.writeString(file, "database-url: postgres://app@db/app");
+        assertWarns(of(line, environment), name, "configuration file", "the log is in PostgreSQL");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "QUORATE_DATABASE_URL, '', empty",
+        "ETCD_DATABASE_SCHEMA, '', empty",
+        "QUORATE_DATABASE_URI, secret, unrecognized",
+        "ETCD_DATABASE_URI, secret, unrecognized",
+        "quorate_database_url, secret, unrecognized"
+    })
+    void namesTheLogIfADatabaseVariableIsIgnored(String name, String value, String reason, @TempDir Path folder)
+            throws IOException {
+        String file =
+                Files.writeString(folder.resolve("c.yaml"), "max-txn-ops: 5").toString();
+        for (String end : List.of("", "\r")) {
+            Map<String, String> environment = Map.of(name, value + end);
+            assertWarns(of(Map.of(), environment), name, reason, "the log is in Raft");
+            assertWarns(of(Map.of("config-file", file), environment), name, reason, "the log is in Raft");
+        }
+    }
+
+    @Test
+    void namesTheLogIfTheDatabaseUrlInAFileHasNoValue(@TempDir Path folder) throws IOException {
+        assertWarns(ofFile(folder, "max-txn-ops: 5\ndatabase-url:\n"), "line 2", "empty", "the log is in Raft");
+    }
+
+    @Test
+    void readsAllDatabaseVariablesWithACarriageReturn() {
+        Map<String, String> environment = new HashMap<>();
+        flags.all().stream()
+                .filter(flag -> flag.name().startsWith("database-"))
+                .forEach(flag -> environment.put(
+                        flag.variables().get(1), flag.defaultText().isEmpty() ? "text" : flag.defaultText()));
+        var clean = of(Map.of(), environment).member();
+        environment.replaceAll((variable, value) -> value + "\r");
+        Settings windows = of(Map.of(), environment);
+
+        assertThat(windows.member()).isEqualTo(clean);
+        assertThat(windows.get("database-password-file")).isEqualTo("text");
+        assertThat(windows.warnings()).isEmpty();
+    }
+
+    /** Release 0.0.7 reads every duration in the file with the syntax that etcd's durations still have. */
+    @ParameterizedTest
+    @ValueSource(strings = {"CHANGELOG.md", "docs/operators/older-releases.md"})
+    void upgradeAndDowngradeStepsShowADurationThatBothReleasesRead(String page, @TempDir Path folder)
+            throws IOException {
+        Matcher advice = Pattern.compile("`backup-interval: (\\w+)` for six hours")
+                .matcher(Files.readString(Path.of("..", page)));
+        assertThat(advice.find()).as("an example in %s", page).isTrue();
+        for (String key : List.of("backup-interval", "grpc-keepalive-min-time")) {
+            assertThat(ofFile(folder, key + ": " + advice.group(1)).get(key))
+                    .isEqualTo(Duration.ofHours(6).toNanos() + "ns");
+        }
     }
 
     /** Many container images set it. */

@@ -53,6 +53,10 @@ public final class FileSettings {
             warnings.add("the configuration file " + file + " has no settings; all have their default values");
         }
         found.addTree("", entries);
+        if (found.lines.containsKey(DatabaseFlags.URL) && !found.values.containsKey(DatabaseFlags.URL)) {
+            warnings.add(DatabaseFlags.URL + " in the configuration file" + found.place(DatabaseFlags.URL)
+                    + " is ignored because it is empty; without a database, the log is in Raft");
+        }
         return found.values;
     }
 
