@@ -65,7 +65,7 @@ final class MemberMetrics {
         metrics.gauge(
                 "etcd_mvcc_db_open_read_transactions",
                 "The number of currently open read transactions",
-                state.openSnapshots()::get);
+                state.openSnapshots()::count);
     }
 
     private void registerAlarm(Metrics metrics, AlarmMember alarm) {

@@ -29,10 +29,10 @@ import dev.quorate.server.replication.SlowRequests;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Headers;
 import dev.quorate.server.runtime.MemberSettings;
+import dev.quorate.server.transfer.OpenSnapshots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.apiguardian.api.API;
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * @param compactor removes the rows of compacted revisions
  * @param counts counts operations on keys
  * @param times measures requests
- * @param openSnapshots number of views of storage that snapshots for clients and followers keep open
+ * @param openSnapshots the snapshots that are being read
  * @param savedIndex the copy of the key index for the next start; null if the member keeps none
  * @param lessor leases
  * @param membership members and versions
@@ -68,7 +68,7 @@ public record MemberState(
         Compactor compactor,
         OperationCounts counts,
         RequestTimes times,
-        AtomicInteger openSnapshots,
+        OpenSnapshots openSnapshots,
         @Nullable SavedIndex savedIndex,
         Lessor lessor,
         Membership membership,
@@ -113,7 +113,7 @@ public record MemberState(
                         environment.metrics(),
                         new SlowRequests(
                                 settings.config().maintenance().monitoring().slowApply(), environment.metrics())),
-                new AtomicInteger(),
+                new OpenSnapshots(environment.clock()),
                 saved,
                 lessor,
                 membership,

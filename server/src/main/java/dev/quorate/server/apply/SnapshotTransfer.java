@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -110,18 +109,10 @@ public final class SnapshotTransfer {
         try {
             Snapshot snapshot = new Snapshot(mark(rows), state.membership().snapshotFileContent());
             long bytes = state.engine().uncompressedSize();
-            AtomicInteger open = state.openSnapshots();
-            open.incrementAndGet();
+            Runnable onClose = state.openSnapshots().add("a follower");
             return new StateSnapshot(
                     snapshot,
-                    new OutgoingSnapshot(
-                                    rows,
-                                    bytes,
-                                    known,
-                                    calls,
-                                    progress,
-                                    open::decrementAndGet,
-                                    state.onStorageFailure())
+                    new OutgoingSnapshot(rows, bytes, known, calls, progress, onClose, state.onStorageFailure())
                             .abortedBy(quarantine::refusal));
         } catch (RuntimeException e) {
             rows.close();

@@ -4,16 +4,20 @@ package dev.quorate.server.apply;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.AlarmAction;
+import dev.quorate.api.model.AlarmMember;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.platform.Clock;
 import dev.quorate.log.Logs;
 import dev.quorate.schema.Command;
 import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.AsyncDelays;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.RetriedWork;
+import dev.quorate.server.transfer.OpenSnapshots;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -22,13 +26,17 @@ import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Measures the store for {@link SpaceRule}, and takes the steps that it returns, up to the alarm {@code NOSPACE}.
  *
  * <p>A member that was away applies writes that were deleted and compacted long ago, and cannot tell whether it was
  * away. So each step waits for a read index. Only a leader whose store is plainly full raises the alarm at once, as
- * etcd does. Thread-safe.
+ * etcd does.
+ *
+ * <p>If an open snapshot has contributed to the alarm, a further check goes on freeing space, and then clears the
+ * alarm. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class SpaceAlarm {
@@ -40,6 +48,7 @@ public final class SpaceAlarm {
     private final Replication replication;
     private final MemberSettings settings;
     private final AsyncDelays delays;
+    private final Clock clock;
     private final Supplier<CompletableFuture<?>> defragment;
     private final BooleanSupplier defragmenting;
     private final Command<?> activation;
@@ -47,7 +56,9 @@ public final class SpaceAlarm {
     private final AtomicInteger defragmentedSinceRemoval = new AtomicInteger();
     private volatile BooleanSupplier roomForCopy = () -> true;
     private volatile long marginCompaction = -1; // the last compaction after which this leader has had its margin
-    private volatile boolean installed;
+    private volatile boolean snapshotLeftSpace;
+    private volatile long defragmentedSnapshot; // ID of the oldest snapshot at the last defragmentation, or 0
+    private volatile @Nullable Check clearing; // the only check that may clear the alarm; no write waits for it
     private long flushCompaction; // guarded by this; the revision of the last compaction before the flush
     private CompletableFuture<?> flush = CompletableFuture.completedFuture(null); // guarded by this
     private @Nullable Check running; // guarded by this
@@ -63,6 +74,10 @@ public final class SpaceAlarm {
         int maintenanceWaits;
         int defragmented;
         boolean waited;
+        boolean clears;
+        OpenSnapshots.@Nullable Entry snapshot; // the last one that a step has met; it may be closed
+        long firstSnapshotNanos;
+        boolean awaitedSnapshot;
     }
 
     public SpaceAlarm(
@@ -70,12 +85,14 @@ public final class SpaceAlarm {
             Replication replication,
             MemberSettings settings,
             AsyncDelays delays,
+            Clock clock,
             Supplier<CompletableFuture<?>> defragment,
             BooleanSupplier defragmenting) {
         this.state = state;
         this.replication = replication;
         this.settings = settings;
         this.delays = delays;
+        this.clock = clock;
         this.defragment = defragment;
         this.defragmenting = defragmenting;
         activation = new Command.Alarm(new AlarmRequest(AlarmAction.ACTIVATE, settings.memberId(), AlarmType.NOSPACE));
@@ -88,7 +105,8 @@ public final class SpaceAlarm {
 
     /** Called when a snapshot has replaced the rows, whose space the store may still hold. */
     public void snapshotInstalled() {
-        installed = true;
+        snapshotLeftSpace = true;
+        defragmentedSnapshot = 0;
         defragmentedSinceRemoval.set(0);
     }
 
@@ -118,8 +136,18 @@ public final class SpaceAlarm {
                 state.engine().sizeInUse(),
                 costBytes,
                 wasInMaintenance || isInMaintenance(),
-                installed || compaction > 0,
+                snapshotLeftSpace || compaction > 0,
                 compaction == marginCompaction);
+    }
+
+    /** Returns the oldest open snapshot. Like a compaction, it leaves space that is worth new defragmentations. */
+    private OpenSnapshots.@Nullable Entry noteSnapshot() {
+        OpenSnapshots.Entry oldest = state.openSnapshots().oldest();
+        if (oldest != null) {
+            snapshotLeftSpace = true;
+            defragmentedSinceRemoval.set(0);
+        }
+        return oldest;
     }
 
     private boolean isInMaintenance() {
@@ -133,6 +161,7 @@ public final class SpaceAlarm {
             return false;
         } else if ((compaction > flushCompaction && flush.isDone()) || flush.isCompletedExceptionally()) {
             flushCompaction = compaction;
+            defragmentedSnapshot = 0;
             defragmentedSinceRemoval.set(0);
             flush = replication.reads().runMaintenance(() -> {
                 state.engine().flush();
@@ -177,7 +206,8 @@ public final class SpaceAlarm {
         } else if (state.alarms().isActive(AlarmType.NOSPACE)) {
             return CompletableFuture.completedFuture(true);
         }
-        SpaceRule.Attempts none = new SpaceRule.Attempts(0, 0, 0, true, false);
+        SpaceRule.Snapshot snapshot = SpaceRule.Snapshot.of(noteSnapshot() != null, false);
+        SpaceRule.Attempts none = new SpaceRule.Attempts(0, 0, 0, true, false, snapshot, 0);
         return SpaceRule.next(measure(costBytes, false), none) == SpaceRule.Step.RAISE_FULL
                 ? replication.proposals().proposeInTerm(activation, term).handle((raised, failure) -> true)
                 : null;
@@ -231,27 +261,26 @@ public final class SpaceAlarm {
 
     /** Starts what has to happen next, or completes the check. */
     private CompletableFuture<?> step(Check check) {
-        if (state.alarms().isActive(AlarmType.NOSPACE)) {
+        if (check.clears ? !mayClear(check) : state.alarms().isActive(AlarmType.NOSPACE)) {
             return CompletableFuture.completedFuture(check.full.complete(true));
         }
+        OpenSnapshots.Entry snapshot = noteSnapshot();
         SpaceRule.Store store = measure(check.costBytes, !check.defragmentation.isDone());
-        check.leastBytes = Math.min(check.leastBytes, store.size());
-        check.earlierExcessBytes = Math.min(check.earlierExcessBytes, excessBytes.get());
-        SpaceRule.Attempts attempts = new SpaceRule.Attempts(
-                store.size() - check.leastBytes,
-                excessBytes.get() - check.earlierExcessBytes,
-                Math.max(check.defragmented, defragmentedSinceRemoval.get()), // compactions do not prolong a check
-                roomForCopy.getAsBoolean(),
-                !check.waited && !leads());
-        return switch (SpaceRule.next(store, attempts)) {
-            case ADMIT -> CompletableFuture.completedFuture(check.full.complete(false));
+        return switch (SpaceRule.next(store, attempts(check, store, snapshot))) {
+            case ADMIT -> check.clears ? clear(check) : CompletableFuture.completedFuture(check.full.complete(false));
+            case AWAIT_SNAPSHOT -> awaitSnapshot(check);
             case AWAIT_MAINTENANCE -> awaitMaintenance(check);
             case AWAIT_LEADER -> {
                 check.waited = true;
                 yield delays.afterMillis(settings.electionMillis() / 2);
             }
-            case DEFRAGMENT -> startDefragmentation(check, store);
+            case DEFRAGMENT -> startDefragmentation(check, store, snapshot);
             case RAISE_FULL -> raise(check);
+            case RAISE_SNAPSHOT_OPEN ->
+                raise(
+                        check,
+                        "raising NOSPACE although the data fits the quota, because an open snapshot holds space",
+                        "let the snapshot finish, or stop its reader; this member then clears the alarm");
             case RAISE_OUTGROWN ->
                 raise(
                         check,
@@ -270,9 +299,36 @@ public final class SpaceAlarm {
         };
     }
 
-    private CompletableFuture<?> startDefragmentation(Check check, SpaceRule.Store store) {
-        check.defragmented++;
-        defragmentedSinceRemoval.incrementAndGet();
+    private SpaceRule.Attempts attempts(Check check, SpaceRule.Store store, OpenSnapshots.@Nullable Entry snapshot) {
+        if (snapshot != null) {
+            check.firstSnapshotNanos = check.snapshot == null ? clock.monotonicNanos() : check.firstSnapshotNanos;
+            check.snapshot = snapshot;
+            check.defragmented = 0;
+        }
+        check.leastBytes = Math.min(check.leastBytes, store.size());
+        check.earlierExcessBytes = Math.min(check.earlierExcessBytes, excessBytes.get());
+        return new SpaceRule.Attempts(
+                check.clears ? 0 : store.size() - check.leastBytes, // during the alarm, the bounds have no purpose
+                excessBytes.get() - check.earlierExcessBytes,
+                Math.max(check.defragmented, defragmentedSinceRemoval.get()), // compactions do not prolong a check
+                roomForCopy.getAsBoolean(),
+                !check.waited && !leads(),
+                SpaceRule.Snapshot.of(snapshot != null, snapshot != null && snapshot.id() == defragmentedSnapshot),
+                check.clears || snapshot == null ? 0 : secondsSince(check.firstSnapshotNanos));
+    }
+
+    private long secondsSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toSeconds(clock.monotonicNanos() - nanos);
+    }
+
+    private CompletableFuture<?> startDefragmentation(
+            Check check, SpaceRule.Store store, OpenSnapshots.@Nullable Entry snapshot) {
+        if (snapshot == null) {
+            check.defragmented++;
+            defragmentedSinceRemoval.incrementAndGet();
+        } else {
+            defragmentedSnapshot = snapshot.id();
+        }
         LOG.atInfo()
                 .addKeyValue("size-bytes", store.size())
                 .addKeyValue("size-in-use-bytes", store.used())
@@ -284,26 +340,73 @@ public final class SpaceAlarm {
     }
 
     private CompletableFuture<?> awaitMaintenance(Check check) {
-        if (++check.maintenanceWaits == settings.requestTimeoutMillis() / settings.heartbeatMillis()) {
+        if (!check.clears && ++check.maintenanceWaits == settings.requestTimeoutMillis() / settings.heartbeatMillis()) {
             warn(
+                    check,
                     "the store exceeds its quota, and writes through this member wait until space is freed",
                     "use other members meanwhile, or raise quota-backend-bytes or compaction-batch-limit");
         }
         return delays.afterMillis(settings.heartbeatMillis());
     }
 
+    private CompletableFuture<?> awaitSnapshot(Check check) {
+        if (!check.clears && !check.awaitedSnapshot) {
+            check.awaitedSnapshot = true;
+            warn(
+                    check,
+                    "the store exceeds its quota, and writes through this member wait for an open snapshot",
+                    "use other members meanwhile, stop the snapshot's reader, or raise quota-backend-bytes");
+        }
+        return delays.afterMillis(settings.heartbeatMillis());
+    }
+
+    /** Raises the alarm for a store whose data may fit. */
     private CompletableFuture<?> raise(Check check, String message, String remedy) {
-        warn(message, remedy);
-        return raise(check);
+        warn(check, message, remedy);
+        return raise(check).thenRun(() -> {
+            if (check.snapshot != null && !check.clears) {
+                Check further = new Check();
+                further.clears = true;
+                further.costBytes = check.costBytes;
+                clearing = further;
+                run(further, 0);
+            }
+        });
     }
 
     private CompletableFuture<?> raise(Check check) {
+        if (check.clears) {
+            warn(
+                    check,
+                    "NOSPACE stays active, because this member cannot free enough space",
+                    "compact and defragment, or raise quota-backend-bytes; then disarm the alarm");
+            return CompletableFuture.completedFuture(check.full.complete(true));
+        }
         return replication.proposals().propose(activation).thenRun(() -> check.full.complete(true));
     }
 
-    private void warn(String message, String remedy) {
-        LOG.atWarn()
-                .addKeyValue("size-bytes", state.engine().sizeOnDisk())
+    private boolean mayClear(Check check) {
+        return check.equals(clearing)
+                && state.alarms().isActive(new AlarmMember(settings.memberId(), AlarmType.NOSPACE));
+    }
+
+    private CompletableFuture<?> clear(Check check) {
+        AlarmRequest request = new AlarmRequest(AlarmAction.DEACTIVATE, settings.memberId(), AlarmType.NOSPACE);
+        return replication.proposals().propose(new Command.Alarm(request)).thenRun(() -> {
+            LOG.atInfo().log("cleared NOSPACE, because the space that a snapshot held is free");
+            check.full.complete(false);
+        });
+    }
+
+    private void warn(Check check, String message, String remedy) {
+        LoggingEventBuilder event = LOG.atWarn();
+        OpenSnapshots.Entry snapshot = check.snapshot;
+        if (snapshot != null) {
+            event = event.addKeyValue("snapshot-for", snapshot.reader())
+                    .addKeyValue("snapshot-age-seconds", secondsSince(snapshot.openedNanos()))
+                    .addKeyValue("open-snapshots", state.openSnapshots().count());
+        }
+        event.addKeyValue("size-bytes", state.engine().sizeOnDisk())
                 .addKeyValue("size-in-use-bytes", state.engine().sizeInUse())
                 .addKeyValue("quota-bytes", state.quota().limitBytes())
                 .addKeyValue("remedy", remedy)

@@ -7,6 +7,9 @@ package dev.quorate.server.apply;
  * <p>A store is full only if it exceeds the quota after the member has freed what it can. A compaction or a
  * defragmentation takes space while it runs, and a compaction leaves unused space. So the member waits for both, and
  * defragments if its data fits. The writes during that time and the number of defragmentations are bounded.
+ *
+ * <p>An open snapshot can keep the engine from freeing space. If one defragmentation does not help, the member waits
+ * for the snapshot. The duration of that wait and the growth of the store are bounded too.
  */
 final class SpaceRule {
     /** This part of the quota is too little to be worth a further defragmentation. */
@@ -14,6 +17,9 @@ final class SpaceRule {
 
     /** Writes may add this part of the quota while the member frees space. */
     private static final int GROWTH_DIVISOR = 4;
+
+    /** A reader may never finish, and snapshots may overlap without end. */
+    private static final long SNAPSHOT_SECONDS_MAX = 300;
 
     /** Under writes, one defragmentation may free less than the sizes promise. */
     private static final int DEFRAGMENTATIONS_MAX = 3;
@@ -23,11 +29,28 @@ final class SpaceRule {
         AWAIT_MAINTENANCE,
         /** A leader that is as full raises the alarm, which saves its followers a defragmentation. */
         AWAIT_LEADER,
+        AWAIT_SNAPSHOT,
         DEFRAGMENT,
         RAISE_FULL,
         RAISE_OUTGROWN,
         RAISE_NO_ROOM_FOR_COPY,
-        RAISE_STILL_FRAGMENTED
+        RAISE_STILL_FRAGMENTED,
+        RAISE_SNAPSHOT_OPEN
+    }
+
+    /** State of the oldest open snapshot. */
+    enum Snapshot {
+        NONE,
+        /** A defragmentation may help: bbolt replaces its file, and other engines free what the snapshot lacks. */
+        OPEN,
+        OPEN_AFTER_DEFRAGMENTATION;
+
+        static Snapshot of(boolean open, boolean defragmented) {
+            if (!open) {
+                return NONE;
+            }
+            return defragmented ? OPEN_AFTER_DEFRAGMENTATION : OPEN;
+        }
     }
 
     /**
@@ -36,7 +59,7 @@ final class SpaceRule {
      * @param quota negative if there is none
      * @param cost of the write that needs room; 0 if there is none
      * @param inMaintenance whether a compaction, its flush or a defragmentation runs
-     * @param hasRemovedRows whether a compaction or a snapshot has ever removed rows
+     * @param hasRemovedRows whether a compaction or a snapshot has ever removed rows, or kept replaced pages
      * @param filledByWrites whether the member leads, and has had its margin since the latest compaction
      */
     record Store(
@@ -53,11 +76,18 @@ final class SpaceRule {
      *
      * @param grownBytes growth of the store during the attempts, which includes the space that maintenance takes
      * @param writtenBytes cost of the writes during the attempts, which overestimates small and compressible rows
-     * @param defragmentations since rows were last removed
+     * @param defragmentations since rows were last removed, and since a snapshot was last open
      * @param awaitsLeader whether the member follows, and has not yet given its leader time to raise the alarm
+     * @param snapshotSeconds time since the attempts first met an open snapshot
      */
     record Attempts(
-            long grownBytes, long writtenBytes, int defragmentations, boolean roomForCopy, boolean awaitsLeader) {}
+            long grownBytes,
+            long writtenBytes,
+            int defragmentations,
+            boolean roomForCopy,
+            boolean awaitsLeader,
+            Snapshot snapshot,
+            long snapshotSeconds) {}
 
     private SpaceRule() {}
 
@@ -74,6 +104,14 @@ final class SpaceRule {
                 || store.used + store.cost >= store.quota
                 || (littleUnused && (store.filledByWrites || attempts.defragmentations > 0))) {
             return Step.RAISE_FULL;
+        } else if (attempts.snapshot != Snapshot.NONE) {
+            // The cost of the writes is no bound here, because a small write replaces whole pages.
+            boolean outgrown = attempts.writtenBytes > 0 && attempts.grownBytes > store.quota / GROWTH_DIVISOR;
+            if (outgrown || attempts.snapshotSeconds >= SNAPSHOT_SECONDS_MAX) {
+                return Step.RAISE_SNAPSHOT_OPEN;
+            } else if (attempts.snapshot == Snapshot.OPEN_AFTER_DEFRAGMENTATION || !attempts.roomForCopy) {
+                return Step.AWAIT_SNAPSHOT;
+            }
         } else if (!attempts.roomForCopy) {
             return Step.RAISE_NO_ROOM_FOR_COPY;
         } else if (attempts.defragmentations >= DEFRAGMENTATIONS_MAX) {

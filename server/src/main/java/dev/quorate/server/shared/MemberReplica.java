@@ -110,7 +110,7 @@ final class MemberReplica implements Replica {
                 head,
                 sumAt(parts.applier().appliedIndex()).orElseThrow(),
                 leases.ages(),
-                StoreStreams.open(state.engine()));
+                StoreStreams.open(state.engine(), state.openSnapshots()));
     }
 
     static InputStream content(ProtoWriter head, long sum, LeaseAges ages, InputStream rows) {

@@ -19,14 +19,18 @@ public final class StoreStreams {
     private StoreStreams() {}
 
     /** Returns the current rows. The caller closes the stream. */
-    public static InputStream open(StorageEngine engine) throws IOException {
+    public static InputStream open(StorageEngine engine, OpenSnapshots snapshots) throws IOException {
         long bytes = engine.uncompressedSize();
         StorageSnapshot rows = engine.snapshot();
-        return new FilterInputStream(new EncodedRows(rows, bytes, failure -> {})) {
+        InputStream content = new EncodedRows(rows, bytes, failure -> {});
+        Runnable onClose = snapshots.add("the database");
+        return new FilterInputStream(content) {
             @Override
             public void close() throws IOException {
                 try (rows) {
                     super.close();
+                } finally {
+                    onClose.run();
                 }
             }
         };

@@ -65,6 +65,9 @@ public final class TestMember implements AutoCloseable {
     /** Added to the size on disk, until a defragmentation. */
     public volatile long unusedBytes;
 
+    /** The unused bytes that a defragmentation leaves. */
+    public volatile long pinnedBytes;
+
     /** Added to the size on disk, until a flush. */
     public volatile long unflushedBytes;
 
@@ -117,7 +120,7 @@ public final class TestMember implements AutoCloseable {
             unflushedBytes = 0;
         } else if (method.getName().equals("compact")) {
             duringDefragmentation.run();
-            unusedBytes = 0;
+            unusedBytes = pinnedBytes;
         } else if (method.getName().equals("sizeOnDisk")) {
             return rows.sizeOnDisk() + unusedBytes + unflushedBytes;
         }

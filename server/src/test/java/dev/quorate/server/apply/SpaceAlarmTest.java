@@ -8,10 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.server.app.TestMember;
 import dev.quorate.server.runtime.AsyncDelays;
+import dev.quorate.server.runtime.SystemClock;
 import dev.quorate.server.service.ServiceSet;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -20,6 +22,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -156,6 +159,96 @@ class SpaceAlarmTest {
         assertThat(test.member.state().compactor().whenDone()).isNotDone();
     }
 
+    private Runnable openSnapshot() {
+        test.unusedBytes = QUOTA_BYTES;
+        test.pinnedBytes = QUOTA_BYTES;
+        return test.member.state().openSnapshots().add("a follower");
+    }
+
+    private void await(BooleanSupplier condition) {
+        get(((ServiceSet) test.services()).delays.until(condition));
+    }
+
+    /** Each step of a check asks for the disk space once. */
+    private void awaitSteps(int count) {
+        AtomicLong steps = new AtomicLong();
+        alarm.watchDisk(() -> steps.incrementAndGet() > 0);
+        await(() -> steps.get() > count);
+    }
+
+    private boolean hasAlarm() {
+        return test.member.state().alarms().isActive(AlarmType.NOSPACE);
+    }
+
+    @Test
+    void waitsForASnapshotAfterOneDefragmentation() {
+        leadWithRoom();
+        AtomicLong defragmentations = new AtomicLong();
+        test.duringDefragmentation = defragmentations::incrementAndGet;
+        Runnable close = openSnapshot();
+        CompletableFuture<Boolean> full = alarm.raiseIfFull(1);
+        awaitSteps(5);
+        assertThat(full).isNotDone();
+
+        test.pinnedBytes = 0;
+        close.run();
+
+        assertThat(get(full)).isFalse();
+        assertThat(defragmentations).hasValue(2);
+    }
+
+    @Test
+    void doesNotWaitForASnapshotThatHoldsNoSpace() {
+        leadWithRoom();
+        openSnapshot();
+        test.pinnedBytes = 0;
+
+        assertThat(get(alarm.raiseIfFull(1))).isFalse();
+    }
+
+    @Test
+    void overlappingSnapshotsRaiseTheAlarmUntilTheLastOneCloses() {
+        leadWithRoom();
+        Runnable closeFirst = openSnapshot();
+        CompletableFuture<Boolean> full = alarm.raiseIfFull(1);
+        awaitSteps(2);
+        test.pass(200);
+        Runnable closeSecond = openSnapshot();
+        closeFirst.run();
+        awaitSteps(2);
+        assertThat(full).isNotDone();
+
+        test.pass(100);
+        assertThat(get(full)).isTrue();
+        awaitSteps(1);
+        test.pass(1000);
+        awaitSteps(2);
+        fails(put(), EtcdError.NO_SPACE);
+
+        test.pinnedBytes = 0;
+        closeSecond.run();
+        await(() -> !hasAlarm());
+        get(put());
+    }
+
+    @Test
+    void growthDuringASnapshotRaisesTheAlarmUntilItCloses() {
+        compact(2, true);
+        Runnable close = openSnapshot();
+        CompletableFuture<Boolean> full = alarm.raiseIfFull(0);
+        awaitSteps(4);
+
+        test.unusedBytes = QUOTA_BYTES * 3 / 2;
+        assertThat(alarm.exceededByEntry(1)).isNull();
+        assertThat(get(full)).isTrue();
+        assertThat(get(alarm.raiseIfFull(1))).isTrue();
+
+        test.pinnedBytes = 0;
+        close.run();
+        await(() -> !hasAlarm());
+        assertThat(test.unusedBytes).isZero();
+    }
+
     @Test
     void raisesTheAlarmForAStoreThatWasNeverCompacted() {
         test.connect(2).log.lead(2);
@@ -188,6 +281,7 @@ class SpaceAlarmTest {
                     ((ServiceSet) test.services()).replication,
                     test.member.settings(),
                     delays,
+                    new SystemClock(),
                     CompletableFuture::new,
                     () -> false);
             for (int i = 0; i < 20; i++) {

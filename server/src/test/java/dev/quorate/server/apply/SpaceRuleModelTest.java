@@ -4,8 +4,11 @@ package dev.quorate.server.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.seed.TestSeed;
+import dev.quorate.server.apply.SpaceRule.Snapshot;
 import dev.quorate.server.apply.SpaceRule.Step;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -13,13 +16,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs {@link SpaceRule} on modelled stores near their quota, under writes, compactions and defragmentations. The rule
+ * Runs {@link SpaceRule} on modelled stores near their quota, under writes, maintenance and open snapshots. The rule
  * sees the sizes that an engine reports. The promises are checked against the rows that the store really has.
  */
 class SpaceRuleModelTest {
     private static final long QUOTA = 1 << 20;
     private static final long WRITE_MAX = QUOTA / 40;
     private static final int WORK_TICKS_MAX = 30;
+    private static final long TICK_SECONDS = 10;
 
     private final Map<String, Integer> applied = new TreeMap<>();
 
@@ -48,7 +52,11 @@ class SpaceRuleModelTest {
         ADMITTED_WRITE_FITS,
         EXCESS_IS_BOUNDED,
         DEFRAGMENTATION_IS_SAFE_AND_USEFUL,
-        WAIT_HAS_A_CAUSE
+        WAIT_HAS_A_CAUSE,
+        SNAPSHOT_RAISES_NO_LASTING_ALARM,
+        SNAPSHOT_RAISES_NO_EARLY_ALARM,
+        SNAPSHOT_WAIT_IS_BOUNDED,
+        SNAPSHOT_EXCESS_IS_BOUNDED
     }
 
     @Test
@@ -56,7 +64,7 @@ class SpaceRuleModelTest {
         for (Engine engine : Engine.values()) {
             for (boolean leads : new boolean[] {true, false}) {
                 applied.clear();
-                TestSeed.forEach(500, seed -> new Model(engine, leads, new SplittableRandom(seed)).run());
+                TestSeed.forEach(2000, seed -> new Model(engine, leads, new SplittableRandom(seed)).run());
                 assertThat(applied)
                         .as("rules that applied to %s, leader: %s", engine, leads)
                         .containsOnlyKeys(Stream.concat(
@@ -74,7 +82,9 @@ class SpaceRuleModelTest {
         private final boolean leads;
         private final SplittableRandom random;
         private final boolean roomForCopy;
-        private final boolean pinned; // a reader of a snapshot keeps the engine from freeing space
+        private final boolean stuck; // defragmentations fail
+        private final int snapshotTicksMax; // 0 without snapshots; the longest ones never end
+        private final Deque<Integer> snapshotEnds = new ArrayDeque<>(); // ticks, for the oldest snapshot first
         private final boolean otherWriters; // clients of other members, which do not wait for this one
         private final int costPerByte;
         private long rows;
@@ -87,18 +97,21 @@ class SpaceRuleModelTest {
         private int defragmentations;
         private boolean compacted;
         private boolean hadMargin;
+        private boolean tried; // has defragmented since the oldest snapshot opened and since the last compaction
 
         // Since the store has reached its quota.
         private long leastSize = Long.MAX_VALUE;
         private long written;
         private boolean waited;
+        private long snapshotSeconds;
 
         Model(Engine engine, boolean leads, SplittableRandom random) {
             this.engine = engine;
             this.leads = leads;
             this.random = random;
             roomForCopy = random.nextInt(6) > 0;
-            pinned = random.nextInt(4) == 0;
+            stuck = random.nextInt(4) == 0;
+            snapshotTicksMax = random.nextBoolean() ? 0 : 5 << random.nextInt(8);
             otherWriters = random.nextBoolean();
             costPerByte = 1 + random.nextInt(4);
             compacted = random.nextBoolean();
@@ -120,10 +133,28 @@ class SpaceRuleModelTest {
             return compactionTicks + defragmentationTicks > 0;
         }
 
+        private boolean pinned() {
+            return !snapshotEnds.isEmpty();
+        }
+
+        private void readSnapshots(int tick) {
+            tried &= pinned() && snapshotEnds.element() > tick;
+            snapshotEnds.removeIf(end -> end <= tick);
+            if (snapshotTicksMax > 0 && random.nextInt(8) == 0) {
+                snapshotEnds.add(tick + 1 + random.nextInt(snapshotTicksMax));
+            }
+            snapshotSeconds += pinned() || snapshotSeconds > 0 ? TICK_SECONDS : 0;
+            if (pinned()) {
+                compacted = true;
+                defragmentations = 0;
+            }
+        }
+
         void run() {
             long bytes = WRITE_MAX >> random.nextInt(8);
             for (int tick = 0; tick < 100; tick++) {
                 maintain();
+                readSnapshots(tick);
                 hadMargin |= leads && compactionTicks == 0 && size() < QUOTA - QUOTA / 16;
                 leastSize = Math.min(leastSize, size());
                 long cost = otherWriters ? 0 : bytes * costPerByte;
@@ -134,7 +165,9 @@ class SpaceRuleModelTest {
                                 written * costPerByte,
                                 defragmentations,
                                 roomForCopy,
-                                !leads && !waited));
+                                !leads && !waited,
+                                Snapshot.of(pinned(), tried),
+                                snapshotSeconds));
                 applied.merge(step.name(), 1, Integer::sum);
                 boolean raises = step.name().startsWith("RAISE");
                 check(step, raises, cost);
@@ -150,16 +183,19 @@ class SpaceRuleModelTest {
                 rows += bytes;
                 history += upTo(100, bytes);
                 written += bytes;
-                unused -= engine == Engine.ROCKSDB || pinned ? 0 : Math.min(unused, upTo(100, bytes));
+                unused -= engine == Engine.ROCKSDB || stuck || pinned() ? 0 : Math.min(unused, upTo(100, bytes));
+                unused += engine != Engine.ROCKSDB && pinned() ? upTo(500, bytes) : 0; // replaced pages
             }
             waited |= step == Step.AWAIT_LEADER;
             if (step == Step.DEFRAGMENT) {
-                defragmentations++;
+                defragmentations += pinned() ? 0 : 1;
+                tried = pinned();
                 defragmentationTicks = 1 + random.nextInt(WORK_TICKS_MAX / 3);
             } else if (step == Step.ADMIT) {
                 leastSize = Long.MAX_VALUE;
                 written = 0;
                 waited = false;
+                snapshotSeconds = 0;
             }
         }
 
@@ -172,6 +208,7 @@ class SpaceRuleModelTest {
                 if (compactionTicks == 0) {
                     unused += unflushed;
                     unflushed = 0;
+                    tried = false;
                     defragmentations = 0;
                 }
             } else if (random.nextInt(25) == 0) {
@@ -181,7 +218,8 @@ class SpaceRuleModelTest {
             }
             if (defragmentationTicks > 0) {
                 copy = --defragmentationTicks == 0 ? 0 : Math.max(copy, upTo(engine.copyPercent, rows));
-                if (defragmentationTicks == 0 && !pinned) {
+                // With bbolt, a snapshot keeps the replaced file, which does not count.
+                if (defragmentationTicks == 0 && !stuck && (!pinned() || engine == Engine.BBOLT)) {
                     unused = otherWriters ? upTo(engine.leftPercent, unused) : 0;
                 }
             } else if (random.nextInt(50) == 0) {
@@ -194,7 +232,15 @@ class SpaceRuleModelTest {
             boolean fits = rows + cost < QUOTA;
             boolean flooded = written * costPerByte > QUOTA / 4 && size() - leastSize > QUOTA / 4;
             boolean worthFreeing = unused > QUOTA / 16 ? defragmentations < 3 : defragmentations == 0 && !hadMargin;
-            boolean canFree = !busy() && fits && roomForCopy && worthFreeing;
+            boolean held = over && !busy() && fits && worthFreeing && pinned();
+            boolean late = snapshotSeconds >= 300;
+            boolean swollen = written > 0 && size() - leastSize > QUOTA / 4;
+            boolean canFree = !busy() && fits && roomForCopy && worthFreeing && !tried && !(held && (late || swollen));
+            require(Promise.SNAPSHOT_RAISES_NO_LASTING_ALARM, held, !raises || step == Step.RAISE_SNAPSHOT_OPEN);
+            require(Promise.SNAPSHOT_RAISES_NO_EARLY_ALARM, held && !late && !swollen, !raises);
+            require(Promise.SNAPSHOT_WAIT_IS_BOUNDED, held && late, raises);
+            require(Promise.SNAPSHOT_EXCESS_IS_BOUNDED, held && swollen, raises);
+            require(Promise.WAIT_HAS_A_CAUSE, step == Step.AWAIT_SNAPSHOT, held && !canFree);
             require(Promise.COMPACTION_RAISES_NO_ALARM, over && compactionTicks > 0 && !flooded, !raises);
             require(Promise.DEFRAGMENTATION_RAISES_NO_ALARM, over && defragmentationTicks > 0 && !flooded, !raises);
             require(Promise.UNUSED_SPACE_RAISES_NO_ALARM, over && canFree, !raises);
