@@ -458,11 +458,13 @@ final class SharedEpisodes extends SharedScript {
         limiting.stop();
         world.pauseMillis = 0;
         world.pass(4 * SECOND);
+        world.serving().forEach(one -> one.alarmed = false);
         IntPredicate rejects = key -> world.fails(any().services()
                 .kv()
                 .put(PutRequest.of(Bytes.utf8("k-large" + key), Bytes.utf8(world.nanos() + " ".repeat(10_000)))));
         world.require(IntStream.range(0, 15).anyMatch(rejects), "the quota in the log bounds the store");
-        world.await(5, "a full store raises the alarm for all", () -> all(SharedEpisodes::hasAlarm));
+        // Below the quota, the leader may disarm the alarm before a slower instance has applied it.
+        world.await(5, "a full store raises the alarm for all", () -> all(one -> one.alarmed || hasAlarm(one)));
         replaceAll();
         awaitService();
         world.require(IntStream.range(15, 25).anyMatch(rejects), "new instances keep the quota");

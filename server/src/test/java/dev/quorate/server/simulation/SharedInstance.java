@@ -7,6 +7,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.Problem;
@@ -65,6 +66,7 @@ final class SharedInstance {
     /** False while the thread of the watches gets no time. */
     boolean dispatches = true;
     /** Why a small heap has ended its startup. */
+    boolean alarmed; // whether a command was applied under NOSPACE
     String refusal = "";
 
     private final SharedSimulation world;
@@ -151,6 +153,7 @@ final class SharedInstance {
 
         @Override
         public <R> R apply(Command<R> command, CommandContext context) {
+            alarmed |= member.state().alarms().isActive(AlarmType.NOSPACE);
             if (command instanceof Command.LeaseRevoke chore && chore.id() < 0) {
                 world.tally.count(SharedEvent.CHORE);
                 world.require(-chore.id() >= termBefore, "no command of a past term is applied", chore, termBefore);
