@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.simulation;
 
+import static dev.quorate.server.simulation.ManualOperator.subjects;
+
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.Permission;
 import dev.quorate.api.model.PermissionType;
@@ -13,11 +14,6 @@ import dev.quorate.server.digest.Verdict;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * One member writes a wrong row, and the cluster lives with it: members restart, miss entries, need snapshots and are
@@ -26,7 +22,6 @@ import java.util.stream.Collectors;
  */
 final class OutvotedMembers implements AutoCloseable {
     private static final int STEP_EVENTS = 4_000;
-    private static final int WAIT_MILLIS_MAX = 120_000;
     private static final int ROUND_MILLIS = 6_000; // covers one comparison, also with a slow clock
 
     enum Rule {
@@ -41,16 +36,16 @@ final class OutvotedMembers implements AutoCloseable {
     }
 
     private final ServerSimulation world;
+    private final ManualOperator operator;
     final Tally<Rule> tally = new Tally<>(Rule.class);
     private final Set<Long> wrong = new TreeSet<>(); // members whose rows were wrong when they last ran
     private final Set<Long> everWrong = new TreeSet<>();
     private boolean isolated; // each wrong member has saved a verdict on itself
     private boolean lifted;
-    private int urls;
 
     OutvotedMembers(long seed) {
-
         world = new ServerSimulation(seed, seed % 4 == 0 ? 5 : 3);
+        operator = new ManualOperator(world, this::checkCopies);
     }
 
     String run(int events) {
@@ -83,15 +78,15 @@ final class OutvotedMembers implements AutoCloseable {
         ServerProcess victim = world.dice(2) == 0 ? world.awaitLeader() : any();
         ServerMember away = world.anyOther(victim).host();
         if (world.dice(2) == 0) {
-            stop(away);
+            operator.stop(away);
         }
-        await("the wrong entry is applied", () -> {
+        operator.await("the wrong entry is applied", () -> {
             world.wrongWrite().plant(victim, victim.memberId());
-            pass(1_000);
+            operator.pass(1_000);
             return !wrong.isEmpty();
         });
-        pass(world.dice(2) * ROUND_MILLIS);
-        write(world.dice(2) * 400);
+        operator.pass(world.dice(2) * ROUND_MILLIS);
+        operator.write(world.dice(2) * 400);
         away.resume();
         differAgain();
     }
@@ -103,7 +98,7 @@ final class OutvotedMembers implements AutoCloseable {
                 .auth()
                 .roleGrantPermission(
                         WrongWrite.WRONG, new Permission(PermissionType.READ, KeyRange.single(Bytes.utf8("k"))));
-        pass(2 * ROUND_MILLIS);
+        operator.pass(2 * ROUND_MILLIS);
         if (2 * wrongRunning().size() > running().size()
                 && wrongRunning().size() < running().size()
                 && !lifted) {
@@ -112,8 +107,8 @@ final class OutvotedMembers implements AutoCloseable {
     }
 
     private ServerMember missEntries(ServerMember member) {
-        stop(member);
-        write(world.dice(3) == 0 ? 30 : 400);
+        operator.stop(member);
+        operator.write(world.dice(3) == 0 ? 30 : 400);
         return member;
     }
 
@@ -127,9 +122,9 @@ final class OutvotedMembers implements AutoCloseable {
                 world.others(odd).stream().map(ServerProcess::host).toList();
         List<ServerMember> behind = good.subList(0, good.size() / 2);
         behind.forEach(this::missEntries);
-        good.forEach(this::stop);
+        good.forEach(operator::stop);
         behind.forEach(ServerMember::resume);
-        await(
+        operator.await(
                 "a good member takes over, or a problem says that it waits",
                 () -> hasGoodLeader()
                         || !subjects(odd, ProblemCode.HASHES_NO_SOURCE).isEmpty());
@@ -138,7 +133,7 @@ final class OutvotedMembers implements AutoCloseable {
             lifted = true;
             isolated = false;
             world.wrongWrite().lift(any().memberId(), odd.memberId());
-            write(1);
+            operator.write(1);
             tally.count(Rule.LIFT_ENDS_THE_WAIT);
         }
         good.forEach(ServerMember::resume);
@@ -146,7 +141,7 @@ final class OutvotedMembers implements AutoCloseable {
 
     private void checkService() {
         if (isolated && !wrongRunning().isEmpty()) {
-            await("an outvoted member hands over its leadership", this::hasGoodLeader);
+            operator.await("an outvoted member hands over its leadership", this::hasGoodLeader);
             for (ServerProcess one : running()) {
                 boolean ready = one.services()
                         .health()
@@ -205,64 +200,17 @@ final class OutvotedMembers implements AutoCloseable {
     }
 
     private void replace(ServerProcess old) {
-        stop(old.host());
-        repeat(
-                one -> one.services().cluster().memberRemove(old.memberId()),
-                one -> one.member().membership().isRemoved(old.memberId()));
+        operator.remove(old.host());
         wrong.remove(old.memberId());
-        write(world.dice(2) * 400);
-        int known = world.members().size();
-        List<String> url = List.of("http://replacement" + ++urls + ":2380");
-        repeat(
-                one -> one.services().cluster().memberAdd(url, true),
-                one -> world.members().size() > known);
-        long id = world.members().get(known).id();
-        world.awaitLeader();
-        repeat(
-                one -> one.services().cluster().memberPromote(id),
-                one -> !one.member().membership().isLearner(id));
+        operator.write(world.dice(2) * 400);
+        operator.add();
     }
 
-    private void repeat(Function<ServerProcess, CompletableFuture<?>> request, Predicate<ServerProcess> isDone) {
-        await("the operator's request succeeds", () -> {
-            var unused = request.apply(any());
-            pass(1_000);
-            return running().stream().allMatch(isDone);
-        });
-    }
-
-    private void write(int entries) {
-        for (int left = entries; left > 0; left -= 20) {
-            await("a quorum accepts writes", () -> {
-                CompletableFuture<?> last = new CompletableFuture<>();
-                for (int i = 0; i < 20; i++) {
-                    last = any().services()
-                            .kv()
-                            .deleteRange(DeleteRangeRequest.of(KeyRange.single(Bytes.utf8("none"))));
-                }
-                pass(100);
-                return last.isDone() && !last.isCompletedExceptionally();
-            });
-            running()
-                    .forEach(one ->
-                            one.host().storage().flush(one.host().storage().waiting()));
-        }
-    }
-
-    private void stop(ServerMember member) {
-        member.retire();
-        member.crash(world);
-    }
-
-    private void pass(int millis) {
-        for (int passed = 0; passed < millis; passed += 100) {
-            world.pass(100);
-            running().forEach(this::checkCopy);
-            isolated |= !lifted
-                    && !wrong.isEmpty()
-                    && wrong.stream()
-                            .allMatch(id -> world.wrongWrite().recordOf(id).isOutvoted(id));
-        }
+    private void checkCopies() {
+        running().forEach(this::checkCopy);
+        isolated |= !lifted
+                && !wrong.isEmpty()
+                && wrong.stream().allMatch(id -> world.wrongWrite().recordOf(id).isOutvoted(id));
     }
 
     private void checkCopy(ServerProcess one) {
@@ -283,13 +231,6 @@ final class OutvotedMembers implements AutoCloseable {
         }
     }
 
-    private static Set<Long> subjects(ServerProcess one, ProblemCode code) {
-        return one.problems().stream()
-                .filter(problem -> problem.isCurrent() && code.is(problem))
-                .map(problem -> Long.parseUnsignedLong(problem.subject(), 16))
-                .collect(Collectors.toSet());
-    }
-
     private boolean hasGoodLeader() {
         return running().stream().anyMatch(one -> one.status().isLeader() && !wrong.contains(one.memberId()));
     }
@@ -304,14 +245,6 @@ final class OutvotedMembers implements AutoCloseable {
 
     private ServerProcess any() {
         return world.anyOther(null);
-    }
-
-    private void await(String rule, BooleanSupplier condition) {
-        long start = world.nanos();
-        while (!condition.getAsBoolean()) {
-            world.rules().require((world.nanos() - start) / 1_000_000 < WAIT_MILLIS_MAX, rule, wrong);
-            pass(100);
-        }
     }
 
     @Override

@@ -221,6 +221,10 @@ final class ServerProcess extends SimulatedProcess {
         return Objects.requireNonNull(machine).takeSnapshot();
     }
 
+    SimulatedEngine engine() {
+        return Objects.requireNonNull(engine);
+    }
+
     StoredRows stored() {
         return Objects.requireNonNull(stored);
     }

@@ -3,6 +3,7 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.raft.node.LogLimits;
 import dev.quorate.server.config.CompactionConfig;
+import dev.quorate.server.config.CorruptionConfig;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.MemberSettings;
 import java.time.Duration;
@@ -15,7 +16,8 @@ record ServerSettings(
         boolean preVote,
         boolean strict,
         boolean checkpoint,
-        int compactionRows) {
+        int compactionRows,
+        CorruptionConfig checks) {
     static final long CLUSTER_ID = 0xC;
     static final long HEARTBEAT_MILLIS = 50;
     static final long ELECTION_MILLIS = 500;
@@ -35,6 +37,7 @@ record ServerSettings(
                         .withHeartbeatMillis(HEARTBEAT_MILLIS)
                         .withElectionMillis(ELECTION_MILLIS)
                         .withPreVote(preVote))
+                .withMaintenance(maintenance -> maintenance.withCorruption(none -> checks))
                 .withService(service -> service.withQuotaBytes(quotaBytes)
                         .withRequestBytesMax(1 << 20)
                         .withWatchProgressInterval(Duration.ofSeconds(2))

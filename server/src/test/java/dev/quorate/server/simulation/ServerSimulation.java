@@ -14,6 +14,7 @@ import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.schema.MemberRecords;
+import dev.quorate.server.config.CorruptionConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -102,10 +103,14 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
      * Creates a cluster with this number of members and without faults; with 0, a random cluster with random faults.
      */
     ServerSimulation(long seed, int count) {
-        this(seed, count, false, false);
+        this(seed, count, CorruptionConfig.DEFAULTS);
     }
 
-    private ServerSimulation(long seed, int count, boolean recipes, boolean plans) {
+    ServerSimulation(long seed, int count, CorruptionConfig checks) {
+        this(seed, count, false, false, checks);
+    }
+
+    private ServerSimulation(long seed, int count, boolean recipes, boolean plans, CorruptionConfig checks) {
         random = new Random(seed);
         try {
             folder = Files.createTempDirectory("quorate-simulation");
@@ -116,9 +121,15 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         crashing = count == 0 && dice(4) > 0;
         changing = count == 0 && !recipes && dice(3) > 0;
         settings = plans // a member that gets a snapshot does not learn the results of its own writes in it
-                ? new ServerSettings(10_000, 5_000, dice(3) > 0, true, dice(3) == 0, 10)
+                ? new ServerSettings(10_000, 5_000, dice(3) > 0, true, dice(3) == 0, 10, checks)
                 : new ServerSettings(
-                        20 + dice(150), dice(40), dice(3) > 0, count > 0 || dice(2) == 0, dice(3) == 0, 1 + dice(20));
+                        20 + dice(150),
+                        dice(40),
+                        dice(3) > 0,
+                        count > 0 || dice(2) == 0,
+                        dice(3) == 0,
+                        1 + dice(20),
+                        checks);
         planned = plans ? new PlannedChanges(this, settings, all, kv, client) : null;
         watches = new WatchClients(this);
         hanging = count == 0 && !recipes && !changing; // so that a majority of the members stays healthy
@@ -133,12 +144,13 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
 
     /** Creates a random cluster with random faults, and applications that use the recipes of the library. */
     static ServerSimulation withRecipes(long seed) {
-        return new ServerSimulation(seed, 0, true, false);
+        return new ServerSimulation(seed, 0, true, false, CorruptionConfig.DEFAULTS);
     }
 
     /** Creates a cluster without faults, whose operator makes {@link PlannedChanges}. */
     static ServerSimulation withPlannedChanges(long seed) {
-        ServerSimulation simulation = new ServerSimulation(seed, seed % 3 == 0 ? 5 : 3, false, true);
+        ServerSimulation simulation =
+                new ServerSimulation(seed, seed % 3 == 0 ? 5 : 3, false, true, CorruptionConfig.DEFAULTS);
         simulation.network.delayLinks();
         return simulation;
     }

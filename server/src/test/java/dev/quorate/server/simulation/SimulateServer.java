@@ -41,6 +41,11 @@ public final class SimulateServer {
                 return members.run(events);
             }
         }
+        if (profile.equals("corrupt")) {
+            try (CorruptMembers members = new CorruptMembers(seed)) {
+                return members.run();
+            }
+        }
         if (profile.equals("autopilot")) {
             try (AutopilotSimulation simulation = new AutopilotSimulation(seed)) {
                 simulation.run(events);

@@ -53,6 +53,14 @@ final class SimulatedEngine implements StorageEngine {
         }
     }
 
+    /** Changes durable rows without the knowledge of the member. */
+    void corrupt(WriteBatch batch) {
+        storage.flush(storage.waiting());
+        rows.write(batch, storage.durableMark());
+        storage.add(batch, storage.durableMark());
+        storage.flush(1);
+    }
+
     @Override
     public Optional<TableFiles> tableFiles() {
         return Optional.of(new SimulatedTables(this));

@@ -78,7 +78,7 @@ final class StoredRows {
                         RevisionKeys.main(key),
                         RevisionKeys.sub(key),
                         RevisionKeys.isTombstone(key),
-                        KeyValue.decode(value)));
+                        WrongValue.corrected(KeyValue.decode(value))));
             } else if (!bucket.equals(Buckets.META)) {
                 small = true;
                 if (bucket.equals(Buckets.MEMBERS)) {

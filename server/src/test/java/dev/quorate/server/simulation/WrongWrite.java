@@ -26,6 +26,7 @@ final class WrongWrite {
     private final Map<Long, Bytes> lifts = new HashMap<>();
     private long victim;
     private long index;
+    private int snapshots;
     private boolean happened;
 
     WrongWrite(ServerRules rules) {
@@ -60,6 +61,17 @@ final class WrongWrite {
 
     void installed(ServerProcess process) {
         witnesses.remove(process);
+        snapshots++;
+    }
+
+    /** Returns how many snapshots the members have begun to install. */
+    int snapshots() {
+        return snapshots;
+    }
+
+    /** Permits reports of a difference, since a stored row is wrong. */
+    void expectDifference() {
+        happened = true;
     }
 
     /** Returns what a member has saved. */

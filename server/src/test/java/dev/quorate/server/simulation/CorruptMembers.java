@@ -1,0 +1,500 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.AlarmAction;
+import dev.quorate.api.model.AlarmMember;
+import dev.quorate.api.model.AlarmRequest;
+import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.problem.Blame;
+import dev.quorate.api.problem.DataOrigin;
+import dev.quorate.api.seed.Tally;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.raft.simulation.Violation;
+import dev.quorate.schema.Buckets;
+import dev.quorate.schema.HashRecord;
+import dev.quorate.server.backup.SimulatedBackups;
+import dev.quorate.server.config.CorruptionConfig;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * A stored value becomes wrong, and snapshots and backups may copy it before one {@link Detector} finds it. An operator
+ * then follows the remedy, and restores the latest backup. The rules look at the rows to see which copies are wrong.
+ */
+final class CorruptMembers implements AutoCloseable {
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+    private static final int ROUND_MILLIS = 12_000; // covers one run of each detector, also with a slow clock
+    private static final int BACKUP_MILLIS_MAX = 370_000; // the longest pause between extra backups, and a check
+    private static final int LOG_ENTRIES = 400; // more than a leader keeps for a follower
+
+    /** Only with {@code WRITES} does a write depend on the wrong value. */
+    private enum Detector {
+        WRITES(Rule.FOUND_BY_WRITES, CorruptionConfig.DEFAULTS),
+        PERIODIC(Rule.FOUND_PERIODICALLY, CorruptionConfig.DEFAULTS.withInterval(CHECK_INTERVAL)),
+        COMPACTION(Rule.FOUND_AFTER_COMPACTION, CorruptionConfig.DEFAULTS.withCompactionInterval(CHECK_INTERVAL)),
+        DOCTOR(Rule.FOUND_BY_DOCTOR, CorruptionConfig.DEFAULTS);
+
+        final Rule found;
+
+        @SuppressWarnings("ImmutableEnumChecker") // a record of immutable values
+        final CorruptionConfig checks;
+
+        Detector(Rule found, CorruptionConfig checks) {
+            this.found = found;
+            this.checks = checks;
+        }
+    }
+
+    enum Rule {
+        FOUND_BY_WRITES,
+        FOUND_PERIODICALLY,
+        FOUND_AFTER_COMPACTION,
+        FOUND_BY_DOCTOR,
+        WRONG_LEADER,
+        WRONG_FOLLOWER,
+        MEMBER_DOWN,
+        COPIES_COUNT_ONCE,
+        MAJORITY_BLAMES,
+        CHECKED_COPY_VOTES,
+        NO_SOURCE,
+        EARLY_DISARM,
+        ADVISED_REPLACEMENT,
+        CHOSEN_SIDE,
+        LIFT,
+        DISCARDED_BACKUP
+    }
+
+    final Tally<Rule> tally = new Tally<>(Rule.class);
+    private final Detector detector;
+    private final int size;
+    private final ServerSimulation world;
+    private final ManualOperator operator;
+    private final SimulatedBackups backups;
+    private final Map<ServerProcess, Runnable> schedules = new HashMap<>(); // iteration order must not matter
+    private final Set<Long> wrong = new TreeSet<>(); // members whose value was wrong when they last ran
+    private final Set<Long> everWrong = new TreeSet<>();
+    private final List<String> story = new ArrayList<>();
+    private Bytes kept = WrongValue.RIGHT;
+    private boolean backingUp;
+    private boolean widespread; // the same fault has struck all members but one
+    private boolean deceived; // a wrong majority may blame a good member
+    private boolean isolated; // each wrong member has saved a verdict on itself
+    private int checkedSnapshots; // a hash check has found all members equal after so many
+    private int ticks;
+
+    CorruptMembers(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        detector = Detector.values()[random.nextInt(Detector.values().length)];
+        size = random.nextInt(3) == 0 ? 5 : 3;
+        world = new ServerSimulation(random.nextLong(), size, detector.checks);
+        operator = new ManualOperator(world, this::tick);
+        backups = new SimulatedBackups(seed, world::nanos, () -> world.pass(10));
+    }
+
+    String run() {
+        try {
+            spread(plant());
+            detect();
+            delayRemedy();
+            Bytes before = restored();
+            remedy();
+            tally.countIf(Rule.DISCARDED_BACKUP, !before.isEmpty() && !before.equals(kept));
+            checkRestore();
+            world.run(0);
+        } catch (Violation e) {
+            throw new IllegalStateException(FailureText.of(e) + " " + List.of(detector, size, story), e);
+        }
+        return world.summary() + ", " + tally;
+    }
+
+    /** Corrupts the leader, which then usually writes the first backup. Returns a member that stays good. */
+    private ServerMember plant() {
+        operator.pass(1_000);
+        ask(one -> one.services().kv().put(PutRequest.of(WrongValue.KEY, WrongValue.RIGHT)));
+        operator.write(LOG_ENTRIES);
+        if (world.dice(4) == 0) {
+            copyTo(world.anyOther(world.awaitLeader()).host());
+            provoke();
+            checkedSnapshots = detector.checks.equals(CorruptionConfig.DEFAULTS)
+                    ? 0
+                    : world.wrongWrite().snapshots();
+            moveLeader(any());
+        }
+        backingUp = world.dice(4) == 0;
+        operator.pass(world.dice(ROUND_MILLIS));
+        ServerProcess leader = world.awaitLeader();
+        ServerProcess good = world.anyOther(leader);
+        widespread = world.dice(6) == 0;
+        deceived = widespread;
+        for (ServerProcess victim : widespread ? world.others(good) : List.of(leader)) {
+            note("corrupt", victim.memberId());
+            WrongValue.plant(victim);
+        }
+        backingUp = true;
+        operator.pass(3_500);
+        return good.host();
+    }
+
+    /** Lets snapshots copy or heal the value, also through a chain of members of which some leave. */
+    private void spread(ServerMember good) {
+        for (int steps = world.dice(2) * (1 + world.dice(size)); steps > 0; steps--) {
+            world.awaitLeader();
+            ServerProcess target = world.anyOther(good.life());
+            if (world.dice(3) == 0) {
+                replace(List.of(target.host()));
+            } else {
+                copyTo(target.host());
+            }
+            if (world.dice(3) == 0) {
+                moveLeader(any());
+            }
+        }
+        if (world.dice(4) == 0) {
+            restartSome();
+        }
+        if (world.dice(2) == 0) {
+            moveLeader(any());
+        }
+        // The comparison of writes cannot tell that a snapshot had the value before any write depended on it.
+        deceived |= detector == Detector.WRITES && 2 * wrong.size() > size;
+    }
+
+    private void detect() {
+        ServerProcess leader = world.awaitLeader();
+        ServerMember away = world.anyOther(leader).host();
+        if (tally.applies(Rule.MEMBER_DOWN, world.dice(3) == 0)) {
+            note("stop", away.id());
+            operator.stop(away);
+        }
+        provoke();
+        if (differ()) {
+            tally.count(wrong.contains(leader.memberId()) ? Rule.WRONG_LEADER : Rule.WRONG_FOLLOWER);
+            tally.countIf(Rule.COPIES_COUNT_ONCE, !deceived && 2 * wrong.size() > size);
+            operator.await("a difference is reported", () -> switch (detector) {
+                case WRITES -> isReported();
+                case PERIODIC, COMPACTION -> isAlarmed();
+                case DOCTOR -> examine().hasDifference();
+            });
+            tally.count(detector.found);
+            checkBlame();
+        }
+        away.resume();
+        world.awaitLeader();
+    }
+
+    /** Gives the detector its occasion. During an alarm, the members reject these requests. */
+    private void provoke() {
+        ServerProcess leader = world.awaitLeader();
+        note("provoke", leader.memberId());
+        for (int i = 0; i < 3; i++) {
+            world.kv().put(leader, 0);
+        }
+        operator.pass(100);
+        if (detector == Detector.WRITES) {
+            var unused = leader.services().kv().put(new PutRequest(WrongValue.KEY, Bytes.EMPTY, 0, false, true, false));
+        } else if (detector == Detector.COMPACTION) {
+            world.kv().compact(leader, 3);
+        }
+        operator.pass(detector == Detector.DOCTOR ? 100 : ROUND_MILLIS);
+    }
+
+    /** Without an unchecked snapshot, each member is a witness, so a good majority must name the wrong member. */
+    private void checkBlame() {
+        Set<Long> advised = advice();
+        if (tally.applies(
+                Rule.MAJORITY_BLAMES,
+                world.wrongWrite().snapshots() == checkedSnapshots
+                        && 2 * having(WrongValue.RIGHT).size() > size)) {
+            tally.countIf(Rule.CHECKED_COPY_VOTES, checkedSnapshots > 0);
+            require(advised.equals(wrong), "doctor names the member that a majority contradicts", advised);
+            operator.await(
+                    "the cluster outvotes the member that it blames", () -> isolated || detector == Detector.DOCTOR);
+        }
+        if (tally.applies(Rule.NO_SOURCE, isolated)) {
+            operator.await(
+                    "an outvoted member hands over its leadership",
+                    () -> !wrong.contains(world.awaitLeader().memberId()));
+            for (ServerProcess one : having(WrongValue.WRONG)) {
+                CompletableFuture<?> snapshot = one.services().maintenance().snapshot();
+                operator.pass(100);
+                require(snapshot.isCompletedExceptionally(), "an outvoted member gives no snapshot", one);
+            }
+        }
+    }
+
+    private void delayRemedy() {
+        for (int steps = world.dice(4); steps > 0; steps--) {
+            switch (world.dice(4)) {
+                case 0 -> restartSome();
+                case 1 -> moveLeader(any());
+                case 2 -> {
+                    tally.countIf(Rule.EARLY_DISARM, isAlarmed());
+                    disarm();
+                    provoke();
+                }
+                default -> {
+                    if (isolated) {
+                        copyTo(any().host());
+                    }
+                }
+            }
+        }
+    }
+
+    /** Replaces the member that is named. Otherwise, or if the operator disagrees, it follows "Members disagree". */
+    private void remedy() {
+        operator.pass(ROUND_MILLIS);
+        if (having(kept).isEmpty() || (isolated && differ() && world.dice(4) == 0)) {
+            require(deceived || differ() || tally.of(Rule.MEMBER_DOWN) > 0, "a good copy is left", wrong);
+            kept = WrongValue.WRONG;
+            deceived = true;
+            isolated = false;
+        }
+        for (int attempt = 0; differ() || isReported(); attempt++) {
+            require(attempt < size, "each state has a remedy that ends it", any().problems());
+            Set<Long> named = advice();
+            List<ServerMember> discarded = running().stream()
+                    .filter(one -> !WrongValue.of(one).equals(kept))
+                    .map(ServerProcess::host)
+                    .toList();
+            if (discarded.size() == 1 && named.equals(Set.of(discarded.get(0).id()))) {
+                tally.count(Rule.ADVISED_REPLACEMENT);
+                replace(discarded);
+                require(!differ(), "the advised replacement ends the difference", named);
+            } else {
+                chooseSide(discarded);
+            }
+            operator.pass(ROUND_MILLIS);
+        }
+        disarm();
+        provoke();
+        require(!isReported() && !isAlarmed(), "no problem returns after the remedy", any().problems());
+        require(having(kept).size() == size, "all members have the data that was kept", kept);
+    }
+
+    /** A side without a quorum gets the leadership, so that it can replace one other member at a time. */
+    private void chooseSide(List<ServerMember> discarded) {
+        tally.count(Rule.CHOSEN_SIDE);
+        for (ServerProcess one : having(kept)) {
+            if (deceived && one.member().quarantine().isOutvoted(one.memberId())) {
+                note("lift", one.memberId());
+                world.wrongWrite().lift(any().memberId(), one.memberId());
+                operator.pass(2 * ROUND_MILLIS);
+                require(one.member().quarantine().maySend(), "a lifted verdict stays lifted", one);
+                tally.count(Rule.LIFT);
+            }
+        }
+        if (2 * discarded.size() < size) {
+            replace(discarded);
+        } else {
+            operator.await("the chosen side can lead", () -> {
+                moveLeader(having(kept).get(0));
+                return WrongValue.of(world.awaitLeader()).equals(kept);
+            });
+            replace(discarded.subList(0, 1));
+        }
+    }
+
+    private void checkRestore() {
+        operator.await("a restore has the data that was kept", BACKUP_MILLIS_MAX, () -> {
+            operator.pass(2_000);
+            return restored().equals(kept);
+        });
+        restartSome();
+        operator.pass(ROUND_MILLIS);
+        require(restored().equals(kept), "a restore has the data that was kept", backups.objects());
+    }
+
+    /** Returns the value after a restore; empty if there is no backup to restore. */
+    private Bytes restored() {
+        return backups.restore(any().host().folder().resolveSibling("restored"))
+                .map(file -> {
+                    try (file) {
+                        return WrongValue.in(file.scan(Buckets.KEY.name()));
+                    }
+                })
+                .orElse(Bytes.EMPTY);
+    }
+
+    /** Returns the members that the count of {@code doctor} blames. */
+    private Set<Long> advice() {
+        Blame blame = examine();
+        Set<Long> named = new TreeSet<>(blame.hashes().keySet());
+        named.removeIf(id -> blame.majorityAgainst(id).isEmpty());
+        require(widespread || wrong.containsAll(named), "no good copy is blamed", blame);
+        return named;
+    }
+
+    private Blame examine() {
+        world.awaitLeader();
+        operator.pass(100);
+        Map<Long, Blame.Hash> hashes = new TreeMap<>();
+        Map<Long, DataOrigin> origins = new TreeMap<>();
+        for (ServerProcess one : running()) {
+            HashRecord hash = one.member().hashKeys();
+            hashes.put(one.memberId(), new Blame.Hash(hash.hashRevision(), hash.compactRevision(), hash.hash()));
+            origins.put(one.memberId(), one.member().quarantine().origin());
+        }
+        return new Blame(size, hashes, origins, Set.of(), Map.of());
+    }
+
+    private void disarm() {
+        note("disarm", world.awaitLeader().memberId());
+        for (AlarmMember alarm : alarmsOf(any())) {
+            ask(one -> one.services()
+                    .maintenance()
+                    .alarm(new AlarmRequest(AlarmAction.DEACTIVATE, alarm.memberId(), alarm.alarm())));
+        }
+    }
+
+    private void replace(List<ServerMember> old) {
+        old.forEach(operator::stop);
+        for (ServerMember one : old) {
+            note("remove", one.id());
+            operator.remove(one);
+            wrong.remove(one.id());
+        }
+        for (int i = 0; i < old.size(); i++) {
+            operator.add();
+            note(
+                    "added "
+                            + Long.toHexString(world.members()
+                                    .get(world.members().size() - 1)
+                                    .id()) + " under",
+                    world.awaitLeader().memberId());
+        }
+    }
+
+    private void copyTo(ServerMember member) {
+        operator.stop(member);
+        operator.write(LOG_ENTRIES);
+        member.resume();
+        note(
+                "copied to " + Long.toHexString(member.id()) + " under",
+                world.awaitLeader().memberId());
+        operator.pass(100);
+    }
+
+    private void restartSome() {
+        for (ServerProcess one : running()) {
+            if (world.dice(2) == 0) {
+                note("crash", one.memberId());
+                one.host().crash(world);
+            }
+        }
+        world.awaitLeader();
+    }
+
+    private void moveLeader(ServerProcess target) {
+        var unused = world.awaitLeader().services().maintenance().moveLeader(target.memberId());
+        operator.pass(500);
+    }
+
+    private void ask(Function<ServerProcess, CompletableFuture<?>> request) {
+        operator.await("the operator's request succeeds", () -> {
+            CompletableFuture<?> response = request.apply(world.awaitLeader());
+            operator.pass(100);
+            return response.isDone() && !response.isCompletedExceptionally();
+        });
+    }
+
+    private void tick() {
+        running().forEach(this::checkCopy);
+        running().forEach(this::checkBlamed);
+        isolated |= !deceived
+                && !wrong.isEmpty()
+                && wrong.stream().allMatch(id -> world.wrongWrite().recordOf(id).isOutvoted(id));
+        if (backingUp && ++ticks % 10 == 0) {
+            for (ServerProcess one : running()) {
+                if (one.isUp()) {
+                    schedules
+                            .computeIfAbsent(one, first -> backups.start(one.member(), one.calls(), one::isDead))
+                            .run();
+                }
+            }
+        }
+    }
+
+    private void checkCopy(ServerProcess one) {
+        one.crashIn(0); // only a startup crashes by itself, so the operator knows which member leads
+        if (WrongValue.of(one).equals(WrongValue.WRONG)) {
+            require(!wrong.add(one.memberId()) || !isolated, "no good copy is overwritten after the verdict", one);
+            everWrong.add(one.memberId());
+        } else {
+            wrong.remove(one.memberId());
+        }
+    }
+
+    private void checkBlamed(ServerProcess one) {
+        one.member().verdicts().forEach(verdict -> requireWrong(verdict.member(), verdict));
+        alarmsOf(one).stream()
+                .filter(alarm -> alarm.memberId() != 0)
+                .forEach(alarm -> requireWrong(alarm.memberId(), alarm));
+    }
+
+    private void requireWrong(long blamed, Object accuser) {
+        world.rules()
+                .require(
+                        deceived || everWrong.contains(blamed),
+                        "no good copy is blamed",
+                        Long.toHexString(blamed),
+                        accuser);
+    }
+
+    private static List<AlarmMember> alarmsOf(ServerProcess one) {
+        return one.member().state().alarms().get(AlarmType.CORRUPT);
+    }
+
+    private boolean isAlarmed() {
+        return running().stream().anyMatch(one -> !alarmsOf(one).isEmpty());
+    }
+
+    private boolean isReported() {
+        return running().stream()
+                .flatMap(one -> one.problems().stream())
+                .anyMatch(problem -> problem.isCurrent() && problem.code().startsWith("hashes."));
+    }
+
+    private boolean differ() {
+        return !having(WrongValue.RIGHT).isEmpty() && !having(WrongValue.WRONG).isEmpty();
+    }
+
+    private List<ServerProcess> having(Bytes value) {
+        return running().stream()
+                .filter(one -> WrongValue.of(one).equals(value))
+                .toList();
+    }
+
+    private List<ServerProcess> running() {
+        return world.others(null);
+    }
+
+    private ServerProcess any() {
+        return world.anyOther(null);
+    }
+
+    private void note(String step, long member) {
+        story.add(TimeUnit.NANOSECONDS.toSeconds(world.nanos()) + " s: " + step + " " + Long.toHexString(member));
+    }
+
+    private void require(boolean holds, String rule, Object detail) {
+        world.rules().require(holds, rule, detail);
+    }
+
+    @Override
+    public void close() {
+        world.close();
+    }
+}

@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.problem.ProblemCode;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Steps of an operator without the autopilot. Each lets the simulated time pass until it has succeeded. */
+final class ManualOperator {
+    private static final int WAIT_MILLIS_MAX = 120_000;
+
+    private final ServerSimulation world;
+    private final Runnable checks;
+    private int urls;
+
+    /** @param checks runs after each tenth of a second */
+    ManualOperator(ServerSimulation world, Runnable checks) {
+        this.world = world;
+        this.checks = checks;
+    }
+
+    void remove(ServerMember old) {
+        stop(old);
+        repeat(
+                one -> one.services().cluster().memberRemove(old.id()),
+                one -> one.member().membership().isRemoved(old.id()));
+    }
+
+    /** Adds a learner, and promotes it. */
+    void add() {
+        int known = world.members().size();
+        List<String> url = List.of("http://replacement" + ++urls + ":2380");
+        repeat(
+                one -> one.services().cluster().memberAdd(url, true),
+                one -> world.members().size() > known);
+        long id = world.members().get(known).id();
+        world.awaitLeader();
+        repeat(
+                one -> one.services().cluster().memberPromote(id),
+                one -> !one.member().membership().isLearner(id));
+    }
+
+    void pass(int millis) {
+        for (int passed = 0; passed < millis; passed += 100) {
+            world.pass(100);
+            checks.run();
+        }
+    }
+
+    void await(String rule, BooleanSupplier condition) {
+        await(rule, WAIT_MILLIS_MAX, condition);
+    }
+
+    void await(String rule, int millisMax, BooleanSupplier condition) {
+        long start = world.nanos();
+        while (!condition.getAsBoolean()) {
+            if ((world.nanos() - start) / 1_000_000 >= millisMax) {
+                throw world.rules()
+                        .violated(
+                                rule,
+                                world.others(null).stream()
+                                        .map(one -> one + " " + one.problems())
+                                        .toList());
+            }
+            pass(100);
+        }
+    }
+
+    void repeat(Function<ServerProcess, CompletableFuture<?>> request, Predicate<ServerProcess> isDone) {
+        await("the operator's request succeeds", () -> {
+            var unused = request.apply(world.anyOther(null));
+            pass(1_000);
+            return world.others(null).stream().allMatch(isDone);
+        });
+    }
+
+    /** Appends entries that change no key. During the alarm CORRUPT, the members reject them when they apply them. */
+    void write(int entries) {
+        for (int left = entries; left > 0; left -= 20) {
+            await("a quorum accepts writes", () -> {
+                CompletableFuture<?> last = new CompletableFuture<>();
+                for (int i = 0; i < 20; i++) {
+                    last = world.anyOther(null)
+                            .services()
+                            .kv()
+                            .deleteRange(DeleteRangeRequest.of(KeyRange.single(Bytes.utf8("none"))));
+                }
+                pass(100);
+                return last.handle((done, failure) -> failure == null
+                                || (EtcdException.causeOf(failure) instanceof EtcdException cause
+                                        && cause.is(EtcdError.CORRUPT)))
+                        .getNow(false);
+            });
+            world.others(null)
+                    .forEach(one ->
+                            one.host().storage().flush(one.host().storage().waiting()));
+        }
+    }
+
+    void stop(ServerMember member) {
+        member.retire();
+        member.crash(world);
+    }
+
+    static Set<Long> subjects(ServerProcess one, ProblemCode code) {
+        return one.problems().stream()
+                .filter(problem -> problem.isCurrent() && code.is(problem))
+                .map(problem -> Long.parseUnsignedLong(problem.subject(), 16))
+                .collect(Collectors.toSet());
+    }
+}
