@@ -127,6 +127,7 @@ final class CorruptMembers implements AutoCloseable {
         if (world.dice(4) == 0) {
             copyTo(world.anyOther(world.awaitLeader()).host());
             provoke();
+            provoke(); // this compaction covers all rows that the first check has seen
             checkedSnapshots = detector.checks.equals(CorruptionConfig.DEFAULTS)
                     ? 0
                     : world.wrongWrite().snapshots();
