@@ -312,6 +312,20 @@ test('keys', async (t) => {
     await button('Close').click();
   });
 
+  await t.test('the command that undoes a deletion avoids a loopback URL, which may lead to another cluster', async () => {
+    const list = await member.call('/v3/cluster/member/list', {});
+    list.members[0].clientURLs = ['http://127.0.0.1:1', 'http://m1.invalid:2379'];
+    await page.route('**/v3/cluster/member/list', (route) => route.fulfill({ json: list }));
+    await putAll(['far']);
+    await open({ key: 'far' });
+    await button('Delete…').click();
+    await button('Delete 1 key').click();
+    const command = await page.getByLabel('Undo command').textContent();
+    await button('Close').click();
+    await page.unroute('**/v3/cluster/member/list');
+    assert.match(command, /--endpoints \S*m1\.invalid:2379/);
+  });
+
   await t.test('the command that undoes a deletion works for any key', async () => {
     const key = bytes('-<b>\'"$(echo x)`echo y`!\\ *\xff\xc3\xa9\n');
     await putAll([key, 'nul/a\0b']);

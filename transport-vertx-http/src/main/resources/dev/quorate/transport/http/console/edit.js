@@ -175,6 +175,17 @@ function showUndo(range, name, { deleted, revision }, endpoint) {
 }
 
 /**
+ * Prefers an advertised URL, since the address of the page may be that of a proxy without gRPC. On another machine, a
+ * loopback URL may lead to another cluster.
+ * @param {string[]} urls
+ */
+function commandEndpoint(urls) {
+  const local = /^unix|\/\/(localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\])(:|$)/;
+  return urls.find((url) => url === location.origin) ?? urls.find((url) => !local.test(url))
+    ?? (local.test(location.origin) ? urls[0] : undefined) ?? location.origin;
+}
+
+/**
  * Says how many keys a range has, and deletes them if the user agrees. Asks again if keys were added meanwhile.
  * @param {import("./store.js").Range} range
  * @param {Uint8Array} name the key or the prefix
@@ -187,10 +198,10 @@ export async function askToDelete(range, name, signal) {
   const dialog = modal("Delete", body, actions);
   signal.addEventListener("abort", () => dialog.close());
   const fail = (/** @type {unknown} */ error) => fill(body, problem(error));
-  // The address of the page may be that of a proxy without gRPC, so the command prefers an advertised URL.
   /** @type {Promise<string>} */
   const endpoint = call("/v3/cluster/member/list", {}, signal)
-    .then(({ header, members }) => members.find((/** @type {{ID: string}} */ one) => one.ID === header.member_id).clientURLs[0])
+    .then(({ header, members }) => members.find((/** @type {{ID: string}} */ one) => one.ID === header.member_id).clientURLs)
+    .then(commandEndpoint)
     .catch(() => location.origin);
 
   /** @param {boolean} again */
