@@ -5,6 +5,11 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.quorate.api.problem.Problem;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.ctl.client.Client;
+import dev.quorate.ctl.io.Console;
+import dev.quorate.ctl.io.ExitException;
+import dev.quorate.ctl.session.Session;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,7 +24,40 @@ import org.apiguardian.api.API;
 public final class ProblemPage {
     private ProblemPage() {}
 
-    public static List<Problem> parse(String page) throws IOException {
+    /** Returns the problems of the leader. An advertised URL may lead to another member, so the ID is checked. */
+    public static List<Problem> ofLeader(Session session, Console console) {
+        List<String> urls = new ArrayList<>(session.settings().endpoints());
+        long leader;
+        try (Client client = session.client()) {
+            leader = client.within(session.commandDeadline())
+                    .maintenance(member -> member.status())
+                    .leader();
+            client.within(session.commandDeadline()).cluster(cluster -> cluster.memberList(false)).members().stream()
+                    .filter(member -> member.id() == leader)
+                    .forEach(member -> urls.addAll(member.clientUrls()));
+        }
+        String error = "no endpoint leads to it";
+        for (String url : urls) {
+            try (Client client = session.client(url)) {
+                Client.await(client.services().channel()); // fails at once, whereas a call would be retried
+                if (client.within(session.commandDeadline())
+                                .maintenance(member -> member.status())
+                                .header()
+                                .memberId()
+                        == leader) {
+                    return parse(session.settings()
+                            .channels()
+                            .get(url, "/problems", "", console.resources()::add, chain -> {})
+                            .body());
+                }
+            } catch (IOException | RuntimeException e) {
+                error = FailureText.of(e);
+            }
+        }
+        throw new ExitException(ExitException.FAILED, error);
+    }
+
+    static List<Problem> parse(String page) throws IOException {
         List<Problem> all = new ArrayList<>();
         Map<String, String> fields = new HashMap<>();
         try (JsonParser json = new JsonFactory().createParser(page)) {

@@ -5,7 +5,6 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.RangeRequest;
-import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.Client;
@@ -19,7 +18,6 @@ import dev.quorate.server.offline.StoredKeys;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +57,7 @@ final class LiveHash {
      */
     Optional<String> distrust(TimelineId timeline) {
         CompletableFuture<Optional<String>> answer = CompletableFuture.supplyAsync(
-                () -> leaderProblems().stream()
+                () -> ProblemPage.ofLeader(session, console).stream()
                         .filter(one -> one.isCurrent()
                                 && ProblemCode.BACKUP_UNTRUSTED.is(one)
                                 && one.subject().equals(timeline.toString()))
@@ -72,39 +70,6 @@ final class LiveHash {
                         Optional.of(unknown + "no response within --command-timeout"),
                         session.commandDeadline().remainingNanos(),
                         TimeUnit.NANOSECONDS));
-    }
-
-    /** An advertised URL may lead to another member, so the status at each URL must be the leader's. */
-    private List<Problem> leaderProblems() {
-        List<String> urls = new ArrayList<>(session.settings().endpoints());
-        long leader;
-        try (Client client = session.client()) {
-            leader = client.within(session.commandDeadline())
-                    .maintenance(member -> member.status())
-                    .leader();
-            client.within(session.commandDeadline()).cluster(cluster -> cluster.memberList(false)).members().stream()
-                    .filter(member -> member.id() == leader)
-                    .forEach(member -> urls.addAll(member.clientUrls()));
-        }
-        String error = "no endpoint leads to it";
-        for (String url : urls) {
-            try (Client client = session.client(url)) {
-                Client.await(client.services().channel()); // fails at once, whereas a call would be retried
-                if (client.within(session.commandDeadline())
-                                .maintenance(member -> member.status())
-                                .header()
-                                .memberId()
-                        == leader) {
-                    return ProblemPage.parse(session.settings()
-                            .channels()
-                            .get(url, "/problems", "", console.resources()::add, chain -> {})
-                            .body());
-                }
-            } catch (IOException | RuntimeException e) {
-                error = FailureText.of(e);
-            }
-        }
-        throw failed(error);
     }
 
     /** Returns the revision of the cluster when the hash was asked for. */
