@@ -162,8 +162,8 @@ final class Agreement {
                 }
             }
         }
-        reports.forEach(
-                (id, own) -> own.forEach(one -> findings.problem(Check.HASHES, survey.name(id), one.cause(), CHOOSE)));
+        reports.forEach((id, own) ->
+                own.forEach(one -> findings.problem(Check.HASHES, survey.name(id), one.cause(), unlessLate(CHOOSE))));
         return true;
     }
 
@@ -224,9 +224,19 @@ final class Agreement {
                     Check.HASHES,
                     survey.name(id),
                     "its keys differ from those of other members",
-                    outvoted ? "the majority agrees, so replace this member: " + survey.replacement(id) : choose());
+                    outvoted
+                            ? "the majority agrees, so replace this member: " + survey.replacement(id)
+                            : unlessLate(choose()));
         }
         return differing.isEmpty() ? agreeing : Set.of();
+    }
+
+    /** Metrics that are only late may still prove a majority, since they have the origin of a member's data. */
+    private String unlessLate(String remedy) {
+        return survey.reached.values().stream()
+                        .anyMatch(one -> Source.LATE.equals(one.gaps().get(Check.SETTINGS)))
+                ? "first repeat this command with a larger --command-timeout. If it advises nothing else, " + remedy
+                : remedy;
     }
 
     /** Needs no verdicts, since {@link #writesDiffer} advises nothing beside a second or a lifted one. */

@@ -152,6 +152,11 @@ class DiagnosisTest {
         assertThat(findingsOf(Map.of(), List.of(third, third, first)).problems.keySet())
                 .singleElement()
                 .matches(one -> one.remedy().contains("member remove 3"));
+        assertThat(findingsOf(Map.of(Check.SETTINGS, Source.LATE), List.of(third, first, third))
+                        .problems
+                        .keySet())
+                .isNotEmpty()
+                .allMatch(one -> one.remedy().startsWith("first repeat this command"));
         for (Findings doubtful : List.of(
                 findingsOf(Map.of(), List.of(third, first, third)),
                 findingsOf(Map.of(), List.of(third, third, third), 12, hash(0, 5)),

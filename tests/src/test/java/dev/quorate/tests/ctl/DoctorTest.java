@@ -188,7 +188,7 @@ class DoctorTest extends EmbeddedNodes {
         cluster(m1, m2, m3);
         String removal =
                 "member remove " + Long.toHexString(m3.status().header().memberId());
-        assertThat(Doctor.at(m1.url).finds(finding)).contains(removal);
+        assertThat(Doctor.at(m1.url).finds(finding + "(?=.*member remove)")).contains(removal);
         assertThat(m1.status().errors()).as("alarms").isEmpty();
 
         Conditions.await(

@@ -88,7 +88,7 @@ class OutvotedMemberTest extends EmbeddedNodes {
                         && run(good.url, "put b c").exitCode() == 0);
         assertThat(run(odd.url, "snapshot save " + work.resolve("saved.db")).err())
                 .contains("outvoted");
-        assertThat(Doctor.at(good.url).finds("[hashes] m1: .*other keys than the majority"))
+        assertThat(Doctor.at(good.url).finds("[hashes] m1: .*other keys than the majority(?=.*member remove)"))
                 .contains("member remove " + id);
     }
 

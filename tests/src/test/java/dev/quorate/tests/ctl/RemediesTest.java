@@ -312,7 +312,7 @@ class RemediesTest extends EmbeddedNodes {
             engine.flush();
         }
         node(3).launch().member();
-        doctor.follow("[hashes] m3: its keys differ", work);
+        doctor.follow("[hashes] m3: its keys differ(?=.*member remove)", work);
         node(3).stop();
         addAndPromote();
         assertHealthy(doctor);
