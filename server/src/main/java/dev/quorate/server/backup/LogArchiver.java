@@ -55,6 +55,7 @@ final class LogArchiver {
     private final Clock clock;
     private final ArchiveCheck check;
     private final BackupLag lag;
+    private final WriterTrust trust;
     private final ArchiveState state = new ArchiveState();
     private CompletableFuture<Void> upload = CompletableFuture.completedFuture(null); // the last one
     private long dueNanos; // when the next upload is due
@@ -62,10 +63,11 @@ final class LogArchiver {
     private long reportedGap; // index of the last gap that was logged, so that the warning is not repeated
     private boolean closed;
 
-    LogArchiver(BackupHost host, ArchiveCheck check, BackupLag lag) {
+    LogArchiver(BackupHost host, ArchiveCheck check, BackupLag lag, WriterTrust trust) {
         this.host = host;
         this.check = check;
         this.lag = lag;
+        this.trust = trust;
         catalog = check.catalog();
         source = check.source();
         clock = host.clock();
@@ -144,7 +146,8 @@ final class LogArchiver {
             LogMark reached = check.forLag(timeline, restorable);
             lag.reach(timeline.id(), reached);
             boolean needed = host.cluster().isLeader() || reached.index() < state.lastIndex();
-            if (needed && restorable.isPresent() && !check.isInDoubt(timeline, backups)) {
+            boolean obsolete = !catalog.store.isSeenByAllMembers() && trust.isObsolete(timeline, backups);
+            if (needed && !obsolete && restorable.isPresent() && !check.isInDoubt(timeline, backups)) {
                 Found found = check.find(timeline.id(), backups, state::end).orElse(null);
                 if (found != null && found.chain() == Chain.COMPLETE) {
                     reportGap(found);

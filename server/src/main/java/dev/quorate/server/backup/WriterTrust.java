@@ -43,6 +43,15 @@ final class WriterTrust {
         return new Base(backup.serial(), writers, replaced && writers.contains(cluster.memberId()));
     }
 
+    /**
+     * Returns whether the latest backup in a listing is distrusted, and another directory may have a later one. A
+     * restore prefers the longest log, so further segments would bring the discarded data back.
+     */
+    boolean isObsolete(Timeline held, List<Entry> backups) {
+        Base base = describe(held.id(), backups);
+        return base.serial() < held.serial() && (base.replaced() || hasLeft(base));
+    }
+
     /** Notes what this member has found as the leader. */
     synchronized void found(TimelineId id, List<Entry> backups, List<TimelineStatus> members) {
         own = describe(id, backups);

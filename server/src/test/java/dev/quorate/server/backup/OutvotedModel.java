@@ -292,6 +292,9 @@ final class OutvotedModel {
             case 0 -> {
                 cluster.log.changeMember(ConfChange.Type.REMOVE_NODE, odd);
                 world.join(cluster, place, Ancestry.NONE);
+                if (world.oneIn(2)) { // it catches up from the log
+                    cluster.members.get(place).dropped = cluster.leader().dropped;
+                }
             }
             case 1 -> cluster.snapshots.put(odd, cluster.log.lastIndex());
             case 2 -> new ArchiveMember(world, cluster, place, odd, Ancestry.NONE, cluster.members.get(place).dropped);
@@ -305,6 +308,12 @@ final class OutvotedModel {
                 step(!idle);
             }
             require(isRight(bootstrap()) && problems().isEmpty(), Rule.DISCARDED, way + " " + problems());
+            if (round == 0 && way < 3) { // the replaced member archives at once, as it does at a planned stop
+                world.elect(cluster, place);
+                pass(1);
+                require(isRight(bootstrap()), Rule.DISCARDED, way + " in its former directory");
+                world.elect(cluster, (place + 1) % 3);
+            }
             world.restart(cluster, cluster.leader);
             world.elect(cluster, world.random.nextInt(3));
         }
