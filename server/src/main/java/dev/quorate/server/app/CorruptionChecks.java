@@ -97,7 +97,7 @@ final class CorruptionChecks implements MemberHashes {
         AtomicBoolean running = new AtomicBoolean();
         return () -> {
             if (leaders.leaderId() == memberId() && running.compareAndSet(false, true)) {
-                votes.witnesses()
+                votes.witnesses(store::revision)
                         .thenCompose(before -> check.apply(judge(before)))
                         .whenComplete((done, failure) -> {
                             running.set(false);

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 
@@ -34,6 +35,8 @@ public final class HashVotes {
     private final Quarantine quarantine;
     private final PeerCalls calls;
     private final Runnable informPeers;
+    private long latestEpoch; // of any member
+    private long epochRevision; // at or after that epoch
 
     /** A member's response. Its hashes up to the stale revision may be those of its former data. */
     public record Witness(DataOrigin origin, long staleRevision) {}
@@ -52,9 +55,33 @@ public final class HashVotes {
         calls.handle(CALL, this::answer);
     }
 
-    /** Asks all members for their origins, before a check asks for their hashes. Omits those that give none. */
-    public CompletableFuture<Map<Long, Witness>> witnesses() {
-        return ask(keeper.isLoaded() ? cluster.names().get().keySet() : Set.of());
+    /**
+     * Asks all members for their origins, before a check asks for their hashes. Omits those that give none.
+     *
+     * @param revision returns the current revision of this member
+     */
+    public CompletableFuture<Map<Long, Witness>> witnesses(LongSupplier revision) {
+        return ask(keeper.isLoaded() ? cluster.names().get().keySet() : Set.of())
+                .thenApply(found -> {
+                    noteEpoch(latestEpochOf(blame(found, found, Map.of())), revision);
+                    return found;
+                });
+    }
+
+    private static long latestEpochOf(Blame blame) {
+        return blame.origins().keySet().stream().mapToLong(blame::epochOf).max().orElse(0);
+    }
+
+    private synchronized void noteEpoch(long epoch, LongSupplier revision) {
+        if (epoch > latestEpoch && epoch <= cluster.appliedIndex().getAsLong()) {
+            latestEpoch = epoch;
+            epochRevision = revision.getAsLong();
+        }
+    }
+
+    /** The hash of a compaction omits later rows, among which a snapshot or a lift may have passed a wrong one. */
+    private synchronized boolean coversEpochs(Blame.Hash hash, Blame blame) {
+        return latestEpochOf(blame) <= latestEpoch && hash.revision() >= epochRevision;
     }
 
     /**
@@ -112,7 +139,7 @@ public final class HashVotes {
     /** Sends a member the equal hashes on which its vote depends. After a failure, the next check retries. */
     private void reportEqualPeers(long member, Blame.Hash hash, Blame blame) {
         DataOrigin origin = blame.origins().get(member);
-        if (origin == null) {
+        if (origin == null || !coversEpochs(hash, blame)) {
             return;
         }
         Map<Long, Long> equalled = new TreeMap<>(origin.equalled());

@@ -113,7 +113,7 @@ class HashVotesTest {
     }
 
     private Map<Long, HashVotes.Witness> witnesses() {
-        return node(1).comparison.votes().witnesses().join();
+        return node(1).comparison.votes().witnesses(() -> index).join();
     }
 
     private List<Long> alarms(Map<Long, HashVotes.Witness> before, Map<Long, Blame.Hash> hashes) {
@@ -170,6 +170,41 @@ class HashVotesTest {
         assertThat(check()).isEmpty();
         node(3).hash = 9;
         assertThat(check()).containsExactly(3L);
+    }
+
+    /** Checks the hashes of a compaction that lies before any wrong row. */
+    private void checkCompaction(long revision) {
+        Blame.Hash hash = new Blame.Hash(revision, 0, 0);
+        assertThat(alarms(witnesses(), Map.of(1L, hash, 2L, hash, 3L, hash))).isEmpty();
+    }
+
+    @Test
+    void aCompactionBeforeTheSnapshotGivesACopyNoVote() throws IOException {
+        cluster(9, 0, 0);
+        node(2).copy(node(1));
+        checkCompaction(5);
+        assertThat(check()).containsExactly(0L);
+    }
+
+    @Test
+    void aCompactionAfterTheSnapshotGivesACopyItsVote() throws IOException {
+        cluster(0, 0, 0);
+        node(2).copy(node(1));
+        checkCompaction(5);
+        index += 10;
+        checkCompaction(index - 5);
+        node(3).hash = 9;
+        assertThat(check()).containsExactly(3L);
+    }
+
+    @Test
+    void aCompactionBeforeTheVerdictDoesNotUndoItsLift() {
+        cluster(9, 0, 0);
+        check();
+        node(1).lift(1);
+        checkCompaction(5);
+        assertThat(check()).containsExactly(0L);
+        assertThat(problems()).containsExactly("hashes.differ 1");
     }
 
     @Test
