@@ -6,6 +6,7 @@ import dev.quorate.api.model.AlarmAction;
 import dev.quorate.api.model.AlarmMember;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmType;
+import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.problem.Blame;
 import dev.quorate.api.problem.DataOrigin;
@@ -122,6 +123,7 @@ final class CorruptMembers implements AutoCloseable {
     /** Corrupts the leader, which then usually writes the first backup. Returns a member that stays good. */
     private ServerMember plant() {
         operator.pass(1_000);
+        ask(one -> one.services().kv().put(PutRequest.of(Bytes.utf8("earlier"), Bytes.EMPTY)));
         ask(one -> one.services().kv().put(PutRequest.of(WrongValue.KEY, WrongValue.RIGHT)));
         operator.write(LOG_ENTRIES);
         if (world.dice(4) == 0) {
@@ -161,6 +163,11 @@ final class CorruptMembers implements AutoCloseable {
             if (world.dice(3) == 0) {
                 moveLeader(any());
             }
+        }
+        if (detector == Detector.COMPACTION && world.dice(3) > 0) { // its hashes omit the wrong row, and are equal
+            world.revisions().compacts(2);
+            var unused = world.awaitLeader().services().kv().compact(new CompactionRequest(2, false));
+            operator.pass(ROUND_MILLIS);
         }
         if (world.dice(4) == 0) {
             restartSome();
