@@ -49,9 +49,14 @@ public record Blame(
         return hashes.values().stream()
                 .filter(other -> own != null && own.contradicts(other))
                 .map(this::membersWith)
-                .filter(side -> 2 * votes(side, accused) > members)
+                .filter(side -> isMajority(side, accused))
                 .findFirst()
                 .orElse(Set.of());
+    }
+
+    /** Returns whether some members have enough separate sources to outvote another. */
+    public boolean isMajority(Set<Long> side, long accused) {
+        return 2 * votes(side, accused) > members;
     }
 
     /** Returns the index of a member's last snapshot or lifted verdict. An equal hash from before that is void. */

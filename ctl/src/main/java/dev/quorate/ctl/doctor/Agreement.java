@@ -124,8 +124,7 @@ final class Agreement {
     /**
      * Reports the verdicts and differences that the members have saved, and returns whether there is anything. It
      * advises replacing a member only if a majority disagrees with it, and each difference involves it. All members
-     * must also have one revision, and its peers a quorum and one hash. If its own hash differs, {@link Blame} must
-     * agree.
+     * must also have one revision, and its peers a quorum and one hash.
      */
     private boolean writesDiffer() {
         Map<Long, List<Problem>> reports = new LinkedHashMap<>();
@@ -152,8 +151,7 @@ final class Agreement {
                         && source.revision() != 0
                         && survey.hasQuorumWithout(odd)
                         && haveOneHashWithout(odd)
-                        && (!blame().hasDifference()
-                                || !blame().majorityAgainst(odd).isEmpty())) {
+                        && hashesPermitReplacing(odd)) {
                     String remedy = "save its keys with \"quoratectl export '' --endpoints=" + source.address()
                             + "\", since it may have a write that the others lack. Then replace it: "
                             + survey.replacement(odd);
@@ -165,6 +163,15 @@ final class Agreement {
         reports.forEach((id, own) ->
                 own.forEach(one -> findings.problem(Check.HASHES, survey.name(id), one.cause(), unlessLate(CHOOSE))));
         return true;
+    }
+
+    /** Copies can outvote a member by their writes. Unless it shares their hash, {@link Blame} must count them. */
+    private boolean hashesPermitReplacing(long id) {
+        Blame blame = blame();
+        Set<Blame.Hash> hashes = Set.copyOf(blame.hashes().values());
+        return hashes.stream()
+                .map(blame::membersWith)
+                .anyMatch(side -> side.contains(id) ? hashes.size() == 1 : blame.isMajority(side, id));
     }
 
     /** Returns whether all other voters that were reached have given the same hash. A missing one is unknown. */

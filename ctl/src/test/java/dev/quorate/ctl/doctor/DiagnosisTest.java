@@ -187,8 +187,24 @@ class DiagnosisTest {
         }
     }
 
+    @Test
+    void countsCopiesOnceAlsoWithoutAComparableHashOfTheOutvotedMember() {
+        List<Problem> verdict = List.of(ProblemCode.HASHES_MINORITY.of("3", "m3 differs"));
+        assertThat(remediesForTheThird("5:1", verdict, null)).containsOnly(Agreement.CHOOSE);
+        assertThat(remediesForTheThird("5:1", verdict, hash(1, 4))).containsOnly(Agreement.CHOOSE);
+        assertThat(remediesForTheThird("0:0", verdict, null))
+                .singleElement()
+                .asString()
+                .contains("member remove 3");
+    }
+
     /** The hash of member 3 differs. Only member 2 may have installed a snapshot. */
     private static Stream<String> remediesForTheThird(String secondOrigin, List<Problem> problems) {
+        return remediesForTheThird(secondOrigin, problems, hash(1, 5));
+    }
+
+    private static Stream<String> remediesForTheThird(
+            String secondOrigin, List<Problem> problems, @Nullable HashKvResponse third) {
         List<Member> members = LongStream.rangeClosed(1, 3)
                 .mapToObj(id -> new Member(id, "m" + id, PEERS, List.of("http://h" + id + ":1"), false))
                 .toList();
@@ -202,7 +218,7 @@ class DiagnosisTest {
                     "",
                     statusOf(id),
                     members,
-                    hash(id / 3, 5),
+                    id == 3 ? third : hash(0, 5),
                     0,
                     page,
                     "",
