@@ -6,6 +6,7 @@ import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import dev.quorate.server.timeline.TimelineStatus;
 import dev.quorate.server.timeline.TimelineStatus.Base;
+import dev.quorate.server.timeline.io.TimelineExchange;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -20,15 +21,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriterTrust {
     private final BackedUpCluster cluster;
-    private long firstSerial; // this member's backups with a lower serial come from an earlier data directory
-    private @Nullable TimelineId timeline; // null until this member has read the location as the leader
+    private final TimelineExchange exchange;
+    private List<Long> lastPeers = List.of();
+    private @Nullable Timeline atRemoval; // as it was when a member last left
+    private @Nullable Timeline timeline; // null until this member has read the location as the leader
     private Base own = Base.NONE; // in this member's location, where its log archive continues it
     private Set<Long> lifts = Set.of(); // in the record of that backup
     private Base latest = Base.NONE; // in any member's location; kept when that member stops responding
 
     WriterTrust(BackupHost host) {
         cluster = host.cluster();
-        firstSerial = host.exchange().held() instanceof Timeline ? 0 : Long.MAX_VALUE;
+        exchange = host.exchange();
     }
 
     /** Describes the latest backup in a listing. Only its writer knows whether its data was replaced. */
@@ -39,7 +42,8 @@ final class WriterTrust {
         }
         long writer = Objects.requireNonNull(backup.origin()).writer().member();
         Set<Long> writers = writer == 0 ? backup.latest().content().currentIds() : Set.of(writer);
-        boolean replaced = cluster.snapshotIndex() > backup.index() || (writer != 0 && backup.serial() < firstSerial);
+        boolean replaced =
+                cluster.snapshotIndex() > backup.index() || (writer != 0 && backup.serial() < exchange.firstSerial());
         return new Base(backup.serial(), writers, replaced && writers.contains(cluster.memberId()));
     }
 
@@ -53,7 +57,8 @@ final class WriterTrust {
     }
 
     /** Notes what this member has found as the leader. */
-    synchronized void found(TimelineId id, List<Entry> backups, List<TimelineStatus> members) {
+    synchronized void found(Timeline held, List<Entry> backups, List<TimelineStatus> members) {
+        TimelineId id = held.id();
         own = describe(id, backups);
         lifts = BackupCatalog.basesOf(backups, id).stream()
                 .findFirst()
@@ -62,17 +67,21 @@ final class WriterTrust {
         latest = members.stream()
                 .filter(member -> member.held().is(id))
                 .map(TimelineStatus::base)
-                .reduce(id.equals(timeline) ? later(latest, own) : own, WriterTrust::later);
-        timeline = id;
+                .reduce(timeline != null && timeline.is(id) ? later(latest, own) : own, WriterTrust::later);
+        timeline = held;
     }
 
     private static Base later(Base one, Base other) {
         return other.serial() > one.serial() || (other.serial() == one.serial() && other.replaced()) ? other : one;
     }
 
-    /** Called before this member writes a backup. A new timeline may begin with a lower serial. */
-    synchronized void writing(long serial) {
-        firstSerial = Math.min(firstSerial, serial);
+    /** Notices a removal. Followers do so too, since they may lead before the next backup. */
+    synchronized void noteMembers() {
+        List<Long> peers = cluster.otherMembers();
+        if (!peers.containsAll(lastPeers) && exchange.held() instanceof Timeline held) {
+            atRemoval = held;
+        }
+        lastPeers = peers;
     }
 
     synchronized void follow() {
@@ -87,6 +96,11 @@ final class WriterTrust {
             return "the writer of the latest full backup has left the cluster";
         } else if (own.replaced() || latest.replaced()) {
             return "the writer of the latest full backup has had its data replaced";
+        }
+        if (atRemoval != null
+                && atRemoval.is(timeline.id())
+                && latest.serial() < Math.min(atRemoval.serial(), timeline.serial())) {
+            return "a member that has left the cluster may have written the latest full backup";
         }
         return lifts.containsAll(cluster.lifts()) ? "" : "a verdict was lifted after the latest full backup";
     }

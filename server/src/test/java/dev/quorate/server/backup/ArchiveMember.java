@@ -99,7 +99,7 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
         applied = cluster.log.lastIndex();
         durable = applied;
         location = world.locations.get(place % world.locations.size());
-        history.set(stored);
+        history.set(stored, Timelines.idOf(stored) == 0 ? history.firstSerial() : 0);
         BackupConfig config = BackupConfig.DEFAULTS
                 .withInterval(world.interval)
                 .withRetention(world.retention)

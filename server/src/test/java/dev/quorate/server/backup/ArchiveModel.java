@@ -445,7 +445,8 @@ final class ArchiveModel {
 
     void restart(Cluster cluster, int place) {
         ArchiveMember member = cluster.members.get(place);
-        new ArchiveMember(this, cluster, place, member.id, member.history.get(), member.dropped);
+        ArchiveMember next = new ArchiveMember(this, cluster, place, member.id, member.history.get(), member.dropped);
+        next.history.set(member.history.get(), member.history.firstSerial());
     }
 
     void elect(Cluster cluster, int place) {

@@ -36,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -309,15 +310,53 @@ final class OutvotedModel {
             }
             require(isRight(bootstrap()) && problems().isEmpty(), Rule.DISCARDED, way + " " + problems());
             if (round == 0 && way < 3) { // the replaced member archives at once, as it does at a planned stop
+                if (world.oneIn(2)) {
+                    world.restart(cluster, place);
+                }
                 world.elect(cluster, place);
                 pass(1);
                 require(isRight(bootstrap()), Rule.DISCARDED, way + " in its former directory");
-                world.elect(cluster, (place + 1) % 3);
             }
             world.restart(cluster, cluster.leader);
             world.elect(cluster, world.random.nextInt(3));
         }
         require(world.rules.backupsWritten - backups <= world.locations.size(), Rule.ONCE, way);
+        if (world.locations.size() > 1) {
+            removeWhileDown(place);
+        }
+    }
+
+    /** A member with wrong data writes a backup outside the schedule, and never responds to a later leader. */
+    private void removeWhileDown(int place) {
+        for (int each = 0; each < 3; each++) { // so that the next leader finds no backup due
+            world.elect(cluster, (place + each) % 3);
+            world.nowMillis += world.interval.toMillis();
+            pass(8);
+        }
+        cluster.snapshots.put(cluster.members.get(place).id, cluster.log.lastIndex());
+        plant(place);
+        world.elect(cluster, place);
+        pass(8);
+        long backups = world.rules.backupsWritten;
+        cluster.leader().killed = true;
+        world.elect(cluster, (place + 1) % 3);
+        pass(world.oneIn(2) ? 0 : 8);
+        require(world.rules.backupsWritten == backups, Rule.ONCE, "before the removal");
+        cluster.log.changeMember(ConfChange.Type.REMOVE_NODE, odd);
+        world.join(cluster, place, Ancestry.NONE);
+        cluster.members.get(place).killed = true; // so that nobody reports what its directory has
+        for (int round = 0; round < 2; round++) {
+            world.elect(cluster, (place + 1 + world.random.nextInt(2)) % 3);
+            pass(ArchiveModel.PROGRESS_SECONDS);
+            Stored latest = Collections.max(writers.keySet(), Comparator.comparingLong(Stored::last));
+            require(
+                    !wrong.contains(latest)
+                            && isRight(bootstrap())
+                            && problems().isEmpty(),
+                    Rule.DISCARDED,
+                    "its writer is down " + problems());
+        }
+        require(world.rules.backupsWritten - backups <= 1, Rule.ONCE, "after the removal");
     }
 
     private List<?> problems() {

@@ -104,6 +104,18 @@ class StoredFormatsTest {
         TimelineFile file = new TimelineFile(folder);
         file.open(16, "token", List.of("http://a:2380"), Position.START);
         assertThat(file.get()).isEqualTo(HISTORY);
+        assertThat(file.firstSerial()).isZero();
+    }
+
+    @Test
+    void keepsTheFirstSerialOfADataDirectory() {
+        new TimelineFile(folder).set(HISTORY);
+        assertThat(new TimelineFile(folder).firstSerial()).isEqualTo(Long.MAX_VALUE);
+        new TimelineFile(folder).set(HISTORY, 4);
+        TimelineFile file = new TimelineFile(folder);
+        file.open(16, "token", List.of("http://a:2380"), Position.START);
+        file.set(HISTORY.withSerial(5));
+        assertThat(new TimelineFile(folder).firstSerial()).isEqualTo(4);
     }
 
     @Test

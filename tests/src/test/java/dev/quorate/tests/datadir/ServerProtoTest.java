@@ -111,11 +111,12 @@ class ServerProtoTest {
     void describesTheFileOfATimeline(@TempDir Path member) throws Exception {
         TimelineFile file = new TimelineFile(member);
         file.open(7, "token", List.of("http://a:2380"), Position.START);
-        file.set(DECODED);
+        file.set(DECODED, 2);
         assertEncodes(
                 parse(
                         "TimelineFile",
-                        "timeline { " + TIMELINE + " } cluster_id: 7 place: '-1254402000424508144 [//a:2380]'"),
+                        "timeline { " + TIMELINE
+                                + " } cluster_id: 7 first_serial: 2 place: '-1254402000424508144 [//a:2380]'"),
                 Checksums.strip(Files.readAllBytes(member.resolve("history"))));
     }
 

@@ -96,6 +96,18 @@ public final class TimelineExchange implements AutoCloseable {
         return file.get();
     }
 
+    /** Returns {@link TimelineFile#firstSerial}. */
+    public long firstSerial() {
+        return file.firstSerial();
+    }
+
+    /** Called before this member writes a backup. A new timeline may begin with a lower serial. */
+    public synchronized void writing(long serial) {
+        if (!closed) {
+            file.set(held(), Math.min(firstSerial(), serial));
+        }
+    }
+
     /** Answers one call at a time, so that a backup directory that hangs blocks only one thread. */
     private CompletableFuture<Bytes> respond(Bytes request) {
         if (!answering.tryAcquire()) {

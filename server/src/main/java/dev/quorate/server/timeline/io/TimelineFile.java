@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  * The timeline of a member's log, in the file {@code member/history}. The file also has the cluster ID and the member's
  * place, so that a copy of the data directory with other settings does not keep the timeline.
  *
- * <p>All methods but {@link #get} block, and throw {@link UncheckedIOException}. Thread-safe.
+ * <p>All methods but the getters block, and throw {@link UncheckedIOException}. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class TimelineFile {
     private final @Nullable Path file;
-    private volatile Stored stored = new Stored(Ancestry.NONE, 0, "");
+    private volatile Stored stored = new Stored(Ancestry.NONE, 0, "", Long.MAX_VALUE);
 
-    private record Stored(TimelineState state, long clusterId, String place) {}
+    private record Stored(TimelineState state, long clusterId, String place, long firstSerial) {}
 
     /** Reads the file in the directory {@code member}; null for a member in memory. */
     public TimelineFile(@Nullable Path member) {
@@ -58,12 +58,23 @@ public final class TimelineFile {
         return stored.state;
     }
 
+    /** This member's backups with a lower serial come from an earlier data directory. */
+    public long firstSerial() {
+        return stored.firstSerial;
+    }
+
     public synchronized void set(TimelineState next) {
-        if (file != null && !next.equals(stored.state)) {
+        set(next, stored.firstSerial);
+    }
+
+    public synchronized void set(TimelineState next, long firstSerial) {
+        Stored updated = new Stored(next, stored.clusterId, stored.place, firstSerial);
+        if (file != null && !updated.equals(stored)) {
             Bytes message = new ProtoWriter()
                     .bytesAlways(1, next.encode())
                     .varint(2, stored.clusterId)
                     .string(3, stored.place)
+                    .varint(4, firstSerial)
                     .toBytes();
             try {
                 DurableFiles.write(file, Checksums.append(message).toArray());
@@ -71,7 +82,7 @@ public final class TimelineFile {
                 throw new UncheckedIOException("cannot write " + file, e);
             }
         }
-        stored = new Stored(next, stored.clusterId, stored.place);
+        stored = updated;
     }
 
     /** Ends the timeline durably for a forced recovery. Returns the lineage that the caller stores with the new log. */
@@ -99,21 +110,23 @@ public final class TimelineFile {
         } else if (!stored.place.equals(place)) {
             set(get().forkAt(end));
         }
-        stored = new Stored(get(), clusterId, place);
+        stored = new Stored(get(), clusterId, place, stored.firstSerial);
     }
 
     private static Stored decode(Bytes message) {
         TimelineState state = Ancestry.NONE;
         long clusterId = 0;
         String place = "";
+        long firstSerial = 0;
         for (ProtoReader in = new ProtoReader(message); in.next(); ) {
             switch (in.field()) {
                 case 1 -> state = TimelineState.decode(in.bytes());
                 case 2 -> clusterId = in.varint();
                 case 3 -> place = in.string();
+                case 4 -> firstSerial = in.varint();
                 default -> in.skip();
             }
         }
-        return new Stored(state, clusterId, place);
+        return new Stored(state, clusterId, place, firstSerial);
     }
 }
