@@ -20,6 +20,7 @@ import dev.quorate.server.config.CorruptionConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -86,13 +87,16 @@ final class CorruptMembers implements AutoCloseable {
     private final Map<ServerProcess, Runnable> schedules = new HashMap<>(); // iteration order must not matter
     private final Set<Long> wrong = new TreeSet<>(); // members whose value was wrong when they last ran
     private final Set<Long> everWrong = new TreeSet<>();
+    private final Set<List<Long>> installed = new HashSet<>(); // member and index of each recorded snapshot
     private final List<String> story = new ArrayList<>();
     private Bytes kept = WrongValue.RIGHT;
     private boolean backingUp;
     private boolean widespread; // the same fault has struck all members but one
     private boolean deceived; // a wrong majority may blame a good member
     private boolean isolated; // each wrong member has saved a verdict on itself
-    private int checkedSnapshots; // a hash check has found all members equal after so many
+    private boolean overwritten; // without a verdict, a snapshot has replaced the last good copy
+    private boolean restarted; // between the detection and the remedy
+    private long checkedSnapshots; // a hash check has found all members equal after so many
     private int ticks;
 
     CorruptMembers(long seed) {
@@ -130,9 +134,7 @@ final class CorruptMembers implements AutoCloseable {
             copyTo(world.anyOther(world.awaitLeader()).host());
             provoke();
             provoke(); // this compaction covers all rows that the first check has seen
-            checkedSnapshots = detector.checks.equals(CorruptionConfig.DEFAULTS)
-                    ? 0
-                    : world.wrongWrite().snapshots();
+            checkedSnapshots = detector.checks.equals(CorruptionConfig.DEFAULTS) ? 0 : snapshots();
             moveLeader(any());
         }
         backingUp = world.dice(4) == 0;
@@ -223,8 +225,7 @@ final class CorruptMembers implements AutoCloseable {
         Set<Long> advised = advice();
         if (tally.applies(
                 Rule.MAJORITY_BLAMES,
-                world.wrongWrite().snapshots() == checkedSnapshots
-                        && 2 * having(WrongValue.RIGHT).size() > size)) {
+                snapshots() == checkedSnapshots && 2 * having(WrongValue.RIGHT).size() > size)) {
             tally.countIf(Rule.CHECKED_COPY_VOTES, checkedSnapshots > 0);
             require(advised.equals(wrong), "doctor names the member that a majority contradicts", advised);
             operator.await(
@@ -242,10 +243,18 @@ final class CorruptMembers implements AutoCloseable {
         }
     }
 
+    /** Grows with each snapshot, whether the simulation has seen its installation or only the member's record. */
+    private long snapshots() {
+        return (long) world.wrongWrite().snapshots() + installed.size();
+    }
+
     private void delayRemedy() {
         for (int steps = world.dice(4); steps > 0; steps--) {
             switch (world.dice(4)) {
-                case 0 -> restartSome();
+                case 0 -> {
+                    restarted = true;
+                    restartSome();
+                }
                 case 1 -> moveLeader(any());
                 case 2 -> {
                     tally.countIf(Rule.EARLY_DISARM, isAlarmed());
@@ -265,7 +274,9 @@ final class CorruptMembers implements AutoCloseable {
     private void remedy() {
         operator.pass(ROUND_MILLIS);
         if (having(kept).isEmpty() || (isolated && differ() && world.dice(4) == 0)) {
-            require(deceived || differ() || tally.of(Rule.MEMBER_DOWN) > 0, "a good copy is left", wrong);
+            // A known limit: only a verdict stops a leader's snapshots, and a stop or restart can make one necessary.
+            overwritten = having(kept).isEmpty();
+            require(deceived || differ() || restarted || tally.of(Rule.MEMBER_DOWN) > 0, "a good copy is left", wrong);
             kept = WrongValue.WRONG;
             deceived = true;
             isolated = false;
@@ -318,11 +329,17 @@ final class CorruptMembers implements AutoCloseable {
     private void checkRestore() {
         operator.await("a restore has the data that was kept", BACKUP_MILLIS_MAX, () -> {
             operator.pass(2_000);
-            return restored().equals(kept);
+            return restoresKeptData();
         });
         restartSome();
         operator.pass(ROUND_MILLIS);
-        require(restored().equals(kept), "a restore has the data that was kept", backups.objects());
+        require(restoresKeptData(), "a restore has the data that was kept", backups.objects());
+    }
+
+    /** A backup from before the fault is right too, unless the operator has chosen to discard its value. */
+    private boolean restoresKeptData() {
+        Bytes value = restored();
+        return value.equals(kept) || (overwritten && value.equals(WrongValue.RIGHT));
     }
 
     /** Returns the value after a restore; empty if there is no backup to restore. */
@@ -437,6 +454,10 @@ final class CorruptMembers implements AutoCloseable {
 
     private void checkCopy(ServerProcess one) {
         one.crashIn(0); // only a startup crashes by itself, so the operator knows which member leads
+        long snapshotIndex = one.member().quarantine().snapshotIndex();
+        if (snapshotIndex > 0) {
+            installed.add(List.of(one.memberId(), snapshotIndex));
+        }
         if (WrongValue.of(one).equals(WrongValue.WRONG)) {
             require(!wrong.add(one.memberId()) || !isolated, "no good copy is overwritten after the verdict", one);
             everWrong.add(one.memberId());
