@@ -55,11 +55,25 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
     private void followSnapshot() {
         long index = own.snapshotIndex;
         Ruling mine = own.rulings.computeIfPresent(
-                own.owner, (id, one) -> one.stands() && index > one.last() ? one.endedAt(index) : one);
+                own.owner,
+                (id, one) ->
+                        one.stands() && (index > one.last() || isInheritedInError(one)) ? one.endedAt(index) : one);
         Ruling sender = rulingOnSender(own);
         if (sender != null && index >= sender.last() && (mine == null || mine.until() <= index)) {
             own.begin(own.owner, sender.after(), index, Set.of());
         }
+    }
+
+    /** A member can learn the verdict on its sender before it learns that the sender already had new data. */
+    private boolean isInheritedInError(Ruling mine) {
+        Ruling ended = own.rulings.get(own.snapshotSender);
+        ComparisonRecord sender = peers.get(own.snapshotSender);
+        return mine.majority().isEmpty()
+                && ended != null
+                && !ended.lifted()
+                && sender != null
+                && sender.snapshotIndex == ended.until()
+                && ended.until() < own.snapshotIndex;
     }
 
     /** Returns the verdict on the data from which a member has got its last snapshot. */

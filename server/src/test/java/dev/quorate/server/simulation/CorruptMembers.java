@@ -20,7 +20,6 @@ import dev.quorate.server.config.CorruptionConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -87,7 +86,7 @@ final class CorruptMembers implements AutoCloseable {
     private final Map<ServerProcess, Runnable> schedules = new HashMap<>(); // iteration order must not matter
     private final Set<Long> wrong = new TreeSet<>(); // members whose value was wrong when they last ran
     private final Set<Long> everWrong = new TreeSet<>();
-    private final Set<List<Long>> installed = new HashSet<>(); // member and index of each recorded snapshot
+    private final Map<List<Long>, Long> installed = new HashMap<>(); // senders of snapshots, by member and index
     private final List<String> story = new ArrayList<>();
     private Bytes kept = WrongValue.RIGHT;
     private boolean backingUp;
@@ -456,7 +455,9 @@ final class CorruptMembers implements AutoCloseable {
         one.crashIn(0); // only a startup crashes by itself, so the operator knows which member leads
         long snapshotIndex = one.member().quarantine().snapshotIndex();
         if (snapshotIndex > 0) {
-            installed.add(List.of(one.memberId(), snapshotIndex));
+            installed.put(
+                    List.of(one.memberId(), snapshotIndex),
+                    one.member().quarantine().origin().sender());
         }
         if (WrongValue.of(one).equals(WrongValue.WRONG)) {
             require(!wrong.add(one.memberId()) || !isolated, "no good copy is overwritten after the verdict", one);
@@ -467,7 +468,11 @@ final class CorruptMembers implements AutoCloseable {
     }
 
     private void checkBlamed(ServerProcess one) {
-        one.member().verdicts().forEach(verdict -> requireWrong(verdict.member(), verdict));
+        // The copy of a healed member may inherit its verdict for a moment. No remedy here would end a lasting one.
+        one.member().verdicts().stream()
+                .filter(verdict ->
+                        !everWrong.contains(installed.getOrDefault(List.of(verdict.member(), verdict.last()), 0L)))
+                .forEach(verdict -> requireWrong(verdict.member(), verdict));
         alarmsOf(one).stream()
                 .filter(alarm -> alarm.memberId() != 0)
                 .forEach(alarm -> requireWrong(alarm.memberId(), alarm));
