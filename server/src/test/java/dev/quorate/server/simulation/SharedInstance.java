@@ -65,8 +65,9 @@ final class SharedInstance {
     boolean writesWrongly;
     /** False while the thread of the watches gets no time. */
     boolean dispatches = true;
+    /** Whether a command was applied under NOSPACE. */
+    boolean alarmed;
     /** Why a small heap has ended its startup. */
-    boolean alarmed; // whether a command was applied under NOSPACE
     String refusal = "";
 
     private final SharedSimulation world;
