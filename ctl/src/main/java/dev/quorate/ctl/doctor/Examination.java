@@ -39,6 +39,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Queries the endpoints and all members in their member lists concurrently. The calls share one deadline, at which each
@@ -146,11 +147,9 @@ final class Examination {
         // An older release serves /metrics and /livez on one thread, so /metrics is requested after /livez.
         var early = stall.handle((text, failure) -> true)
                 .completeOnTimeout(false, deadline.remainingNanos() / 2, TimeUnit.NANOSECONDS)
-                .thenCompose(asked -> onThread(() -> Samples.parse(get(address, "/metrics", "", chains))));
+                .thenCompose(asked -> metrics(address, chains));
         // The member may install a snapshot before it gives its hash, which changes the origin in its metrics.
-        var late = early.thenCombine(hash, (samples, answer) -> answer != null)
-                .thenCompose(
-                        hashed -> hashed ? onThread(() -> Samples.parse(get(address, "/metrics", "", chains))) : early);
+        var late = early.thenCompose(any -> hash).thenCompose(one -> one == null ? early : metrics(address, chains));
         discoveries.add(members);
         questions.addAll(List.of(hash, lag, early, late, stall, list));
         return () -> {
@@ -160,10 +159,7 @@ final class Examination {
             String silence = silence(failure(remote), gaps);
             answer(read, gaps, Check.QUORUM);
             var page = failure(late).isEmpty() ? late : early;
-            var own = page.thenCompose(samples ->
-                    known == null || samples.memberId() == known.header().memberId()
-                            ? page
-                            : CompletableFuture.failedFuture(new IOException("/metrics is that of another server")));
+            var own = page.thenCompose(samples -> requireOwn(samples, known));
             boolean listed =
                     failure(list).isEmpty() && (page.isCompletedExceptionally() || !own.isCompletedExceptionally());
             if (Source.LATE.equals(failure(list))) {
@@ -187,6 +183,16 @@ final class Examination {
                             : 0,
                     listed ? list.join() : null);
         };
+    }
+
+    private CompletableFuture<Samples> metrics(String address, Map<String, List<Expiry>> chains) {
+        return onThread(() -> Samples.parse(get(address, "/metrics", "", chains)));
+    }
+
+    private static CompletableFuture<Samples> requireOwn(Samples samples, @Nullable StatusResponse status) {
+        return status == null || samples.memberId() == status.header().memberId()
+                ? CompletableFuture.completedFuture(samples)
+                : CompletableFuture.failedFuture(new IOException("/metrics is that of another server"));
     }
 
     /** Returns why an address has not answered; empty if it has. */
