@@ -25,6 +25,7 @@ class RestoredUsersIT {
     private static Program ctl(ServerProcess server, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(
                 List.of(TestPrograms.etcdProgramOrSkip("etcdctl").toString(), "--endpoints=" + server.endpoint()));
+        command.addAll(List.of("--dial-timeout=30s", "--command-timeout=30s")); // a login counts as dialling
         command.addAll(List.of(arguments));
         return Program.run(command);
     }
@@ -46,7 +47,8 @@ class RestoredUsersIT {
     }
 
     private static void assertRights(ServerProcess server) throws IOException, InterruptedException {
-        assertThat(ctl(server, "get", "app/1", "--user=ann:secret").out()).isEqualTo("app/1\none\n");
+        Program read = ctl(server, "get", "app/1", "--user=ann:secret");
+        assertThat(read.out()).as("%s", read).isEqualTo("app/1\none\n");
         assertThat(ctl(server, "get", "app/1").err()).contains("user name is empty");
         assertThat(ctl(server, "get", "app/1", "--user=ann:wrong").err()).contains("authentication failed");
         assertThat(ctl(server, "get", "other", "--user=ann:secret").err()).contains("permission denied");
