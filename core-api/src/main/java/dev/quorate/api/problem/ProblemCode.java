@@ -60,6 +60,8 @@ public enum ProblemCode {
             "check the database, its synchronous standby and the network; the instance reconnects by itself"),
     DATABASE_UNUSABLE(
             "wait if a restore is running. Otherwise keep the instances running, save their data with \"quoratectl snapshot save\", and restore the tables from a backup"),
+    DATABASE_CORRUPT(
+            "keep this instance running until the problem has ended, because it writes new snapshots from its own copy. Check the database's disk, and who else writes to these tables"),
     DATABASE_LOSS(
             "check what the applications wrote last, and restart those that held a lock. Synchronous replication prevents such a loss in a failover"),
     DATABASE_CLOCK(

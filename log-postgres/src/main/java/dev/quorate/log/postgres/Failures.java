@@ -66,6 +66,7 @@ final class Failures {
                     "QS002",
                     Kind.UNUSABLE,
                     "let the URL lead to the former store again, or restart this instance to use the new one"),
+            new Rule(Salvage.UNREADABLE, Kind.UNUSABLE, Salvage.REMEDY),
             new Rule("QS003", Kind.UNUSABLE, "upgrade Quorate on this instance"),
             new Rule(
                     "QS004",

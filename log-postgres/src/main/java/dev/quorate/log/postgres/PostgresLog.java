@@ -58,11 +58,16 @@ final class PostgresLog implements SharedLog {
         return List.of(appends, reads, chores, listener);
     }
 
-    /** Runs a statement whose first argument is the store's ID, which is negated for format 2. */
+    /** Returns the store's ID, which is negated for format 2. */
+    private long markedId(Layout layout) {
+        return layout.stamps() ? -storeId : storeId;
+    }
+
+    /** Runs a statement whose first argument is the store's ID. */
     private <T> T query(Session session, Layout layout, String sql, Session.Reader<T> reader, Object... further)
             throws SQLException {
         Object[] arguments = new Object[further.length + 1];
-        arguments[0] = layout.stamps() ? -storeId : storeId;
+        arguments[0] = markedId(layout);
         System.arraycopy(further, 0, arguments, 1, further.length);
         return session.query(schema.qualify(sql), reader, arguments);
     }
@@ -112,8 +117,17 @@ final class PostgresLog implements SharedLog {
 
     @Override
     public CompletableFuture<Tail> read(Position known) {
+        return read(reads, known);
+    }
+
+    @Override
+    public CompletableFuture<Tail> reread(Position known) {
+        return read(chores, known);
+    }
+
+    private CompletableFuture<Tail> read(Lane lane, Position known) {
         String sql = "SELECT *, " + Tables.FILES + " FROM \"quorate\".read_v1(?, ?, ?)";
-        return call(reads, tail -> true, (session, layout) -> {
+        return call(lane, tail -> true, (session, layout) -> {
             Session.Reader<Tail> reader = result -> {
                 layout.confirm(result);
                 return tail(result, layout, page(result), 0);
@@ -206,10 +220,14 @@ final class PostgresLog implements SharedLog {
     @Override
     public CompletableFuture<Catalog> catalog() {
         String sql = "SELECT * FROM \"quorate\".catalog_v1(?)";
-        return call(
-                chores,
-                catalog -> false,
-                (session, layout) -> query(session, layout, sql, result -> readCatalog(result, layout)));
+        return call(chores, catalog -> false, (session, layout) -> {
+            try {
+                return query(session, layout, sql, result -> readCatalog(result, layout));
+            } catch (SQLException e) {
+                Salvage.requireUnreadable(e);
+                return query(session, layout, Salvage.CATALOG, result -> readCatalog(result, layout));
+            }
+        });
     }
 
     private static Catalog readCatalog(ResultSet result, Layout layout) throws SQLException {
@@ -266,7 +284,15 @@ final class PostgresLog implements SharedLog {
     @Override
     public CompletableFuture<Pruned> prune(String identity, long keptRow) {
         String sql = "CALL \"quorate\".prune_v1(?, ?, ?)";
-        return chore(sql, result -> Pruned.valueOf(result.getString(1)), identity, keptRow);
+        return call(chores, pruned -> false, (session, layout) -> {
+            try {
+                return query(session, layout, sql, result -> Pruned.valueOf(result.getString(1)), identity, keptRow);
+            } catch (SQLException e) {
+                Salvage.requireUnreadable(e);
+                session.execute(schema.qualify(Salvage.pruning(markedId(layout), identity, keptRow)));
+                return Pruned.SOME;
+            }
+        });
     }
 
     @Override

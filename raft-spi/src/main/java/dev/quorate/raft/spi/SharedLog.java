@@ -85,7 +85,7 @@ public interface SharedLog extends AutoCloseable {
     record StoredSnapshot(long id, Position position, int parts, Bytes manifest) {}
 
     /**
-     * The places from which the log can be applied.
+     * The places from which the log can be applied. If one of them is unreadable, it has all snapshots and no origin.
      *
      * @param snapshots the published snapshots whose positions are in the log, the newest first
      * @param hasOrigin whether the log begins with {@link Position#ORIGIN}
@@ -102,6 +102,9 @@ public interface SharedLog extends AutoCloseable {
 
     /** Reads the log after a position, with a query that begins after this call. */
     CompletableFuture<Tail> read(Position known);
+
+    /** Reads as {@link #read} does, without delaying such a call. */
+    CompletableFuture<Tail> reread(Position known);
 
     /**
      * Appends a row if the server has this identity and the position is present. Otherwise it only reads. It fails
@@ -163,7 +166,8 @@ public interface SharedLog extends AutoCloseable {
     /**
      * Keeps the two newest published snapshots, and deletes a bounded amount of the rest: other snapshots, unpublished
      * parts, and the first rows of the log. Rows are deleted only if two snapshots are kept, and only before the older
-     * one. The checks and the deletion are atomic. Fails if the server has another identity.
+     * one. The checks and the deletion are atomic. Fails if the server has another identity. If the database cannot
+     * read a part or a row, that part or the whole log stays, and the call fails once nothing else is left.
      *
      * @param keptRow a further row from which the log is kept
      */

@@ -14,7 +14,7 @@ public final class SharedLogException extends RuntimeException {
         UNAVAILABLE,
         /** The settings do not fit: password, database, privileges, version, or a standby. A startup fails. */
         REJECTED,
-        /** The tables hold no complete store, another store, or a newer format. Nothing may be written. */
+        /** The tables are corrupt, or hold no complete store, another store, or a newer format. */
         UNUSABLE
     }
 

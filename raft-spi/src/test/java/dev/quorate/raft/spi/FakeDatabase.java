@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,6 +47,10 @@ public final class FakeDatabase implements LogDatabase {
         public final TreeMap<Long, StoredSnapshot> snapshots = new TreeMap<>();
         /** The parts by the IDs of their snapshots, and by their numbers. */
         public final Map<Long, Map<Integer, Bytes>> parts = new TreeMap<>();
+        /** The rows on unreadable pages. They cannot be deleted. */
+        public final TreeSet<Long> unreadableRows = new TreeSet<>();
+        /** The IDs of the snapshots whose first part is on an unreadable page. */
+        public final TreeSet<Long> unreadableParts = new TreeSet<>();
 
         public Tables copy() {
             Tables copy = new Tables();
@@ -53,6 +58,8 @@ public final class FakeDatabase implements LogDatabase {
             copy.format = format;
             copy.durable = durable;
             copy.rows.putAll(rows);
+            copy.unreadableRows.addAll(unreadableRows);
+            copy.unreadableParts.addAll(unreadableParts);
             copy.snapshots.putAll(snapshots);
             parts.forEach((id, own) -> copy.parts.put(id, new TreeMap<>(own)));
             return copy;
@@ -195,6 +202,7 @@ public final class FakeDatabase implements LogDatabase {
             long bytes = 0;
             for (Row row :
                     tables.rows.subMap(known.row(), false, tables.durable, true).values()) {
+                requireReadable(!tables.unreadableRows.contains(row.position().row()));
                 rows.add(row);
                 bytes += row.data().length();
                 if (rows.size() == MAX_ROWS || bytes >= MAX_BYTES) {
@@ -246,6 +254,7 @@ public final class FakeDatabase implements LogDatabase {
     }
 
     public synchronized Bytes part(long snapshotId, int number) {
+        requireReadable(number != 0 || !tables.unreadableParts.contains(snapshotId));
         return tables.parts.getOrDefault(snapshotId, Map.of()).getOrDefault(number, Bytes.EMPTY);
     }
 
@@ -284,6 +293,8 @@ public final class FakeDatabase implements LogDatabase {
         requireIdentity(expected);
         List<StoredSnapshot> kept =
                 tables.snapshots.descendingMap().values().stream().limit(2).toList();
+        requireReadable(kept.stream()
+                .noneMatch(one -> tables.unreadableRows.contains(one.position().row())));
         if (!kept.stream().allMatch(tables::isComplete)) {
             return Pruned.UNSAFE;
         }
@@ -292,11 +303,20 @@ public final class FakeDatabase implements LogDatabase {
         long wanted =
                 kept.size() < 2 ? 0 : Math.min(keptRow, kept.get(1).position().row());
         long first = Math.min(wanted, tables.rows.firstKey() + MAX_ROWS);
+        requireReadable(tables.unreadableRows.lower(first) == null);
         tables.rows.headMap(first).clear();
+        requireReadable(first < wanted || tables.parts.keySet().containsAll(tables.unreadableParts));
         return first < wanted ? Pruned.SOME : Pruned.ALL;
     }
 
+    private static void requireReadable(boolean readable) {
+        if (!readable) {
+            throw unusable("invalid page");
+        }
+    }
+
     private Match match(Position known) {
+        requireReadable(!tables.unreadableRows.contains(known.row()));
         if (known.row() < tables.rows.firstKey()) {
             return Match.TRUNCATED;
         }
@@ -345,6 +365,11 @@ public final class FakeDatabase implements LogDatabase {
         @Override
         public CompletableFuture<Tail> read(Position known) {
             return call(() -> tail(known, 0));
+        }
+
+        @Override
+        public CompletableFuture<Tail> reread(Position known) {
+            return read(known);
         }
 
         @Override

@@ -170,6 +170,12 @@ final class SharedConnection implements SharedLog {
     }
 
     @Override
+    public CompletableFuture<Tail> reread(Position known) {
+        database.partStatements++;
+        return call(Lane.CHORES, server -> server.tail(known, 0));
+    }
+
+    @Override
     public CompletableFuture<Tail> append(String identity, Position known, Bytes data, boolean announce) {
         writes++;
         checkValues(identity, known, data);
