@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,8 +29,11 @@ final class Resources {
     private static final double MEBIBYTE = 1 << 20;
     private static final double GROWTH_MAX = 0.1;
 
-    private static final String DATABASE = "database";
+    /** At the pace of a run on PostgreSQL, caches fill so slowly that these need a long run. */
+    private static final Set<Resource> SLOW_TO_WARM = EnumSet.of(Resource.HEAP, Resource.NATIVE, Resource.DISK);
+
     private static final int WARM_PROCESS_SECONDS = 3600;
+    private static final String DATABASE = "database";
     private static final String DATABASE_USE = """
             SELECT concat_ws(' ',
               (SELECT coalesce(sum(pg_total_relation_size(oid)), 0) FROM pg_class WHERE relnamespace = 'quorate'::regnamespace AND relkind = 'r'),
@@ -122,7 +126,7 @@ final class Resources {
     }
 
     /** The clients run in this process, so their heap and file descriptors include those of the harness. */
-    private void sampleJavaClients() throws IOException, InterruptedException {
+    private void sampleJavaClients() throws IOException {
         String name = "clients";
         long threads = Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().matches("(quorate|grpc).*"))
@@ -133,9 +137,12 @@ final class Resources {
     }
 
     /** The histogram collects the garbage first, and shows what a leak consists of. */
-    private void sampleHeap(String name, long pid) throws IOException, InterruptedException {
+    private void sampleHeap(String name, long pid) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        Program histogram = Program.run(List.of(jcmd, String.valueOf(pid), "GC.class_histogram"));
+        Program histogram = Cluster.retry( // on a busy machine, jcmd can time out while it attaches
+                "a histogram of " + name,
+                () -> Program.run(List.of(jcmd, String.valueOf(pid), "GC.class_histogram")),
+                done -> done.exitCode() == 0);
         Matcher total = Pattern.compile("Total\\s+\\d+\\s+(\\d+)").matcher(histogram.out());
         assertThat(total.find()).as("a total in " + histogram).isTrue();
         add(Resource.HEAP, name, Long.parseLong(total.group(1)) / MEBIBYTE);
@@ -163,7 +170,8 @@ final class Resources {
                 double after = median(series.subList(2 * third, series.size()));
                 String text =
                         String.format(Locale.ROOT, "%s of %s: %.1f, then %.1f", resource.title, name, before, after);
-                boolean judged = !postgres || name.equals(DATABASE) || history.seconds() >= WARM_PROCESS_SECONDS;
+                boolean judged =
+                        !postgres || !SLOW_TO_WARM.contains(resource) || history.seconds() >= WARM_PROCESS_SECONDS;
                 history.say(text + (judged ? "" : " (judged only in a run of an hour)"));
                 if (judged && after - before > Math.max(resource.noise, before * GROWTH_MAX)) {
                     growing.add("resources level off: " + text);

@@ -63,6 +63,9 @@ final class Scenario {
         members = Integer.parseInt(draw("members", postgres ? "2 3 3" : "3 3 5"));
         from = draw("from", ageing || postgres ? "quorate" : "quorate quorate quorate release etcd");
         boolean etcd = from.equals("etcd");
+        if (postgres && ageing) { // at this pace, one memtable of RocksDB fills for up to a third of the hour
+            given.putIfAbsent("engine", "memory");
+        }
         engine = draw("engine", etcd ? "bbolt" : "mixed " + String.join(" ", engines()));
         transport = postgres ? "" : draw("transport", etcd ? "http" : "http grpc");
         autopilot = !postgres && flag("autopilot", etcd ? "false" : "true true false");

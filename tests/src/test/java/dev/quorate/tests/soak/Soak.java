@@ -51,6 +51,7 @@ final class Soak {
     private final Path goProgram;
     private final List<String> violations = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "soak"));
+    private boolean lasted; // all storms have run, so the samples count even if a final check fails
 
     Soak(Scenario scenario, Duration duration, Path work) {
         this.scenario = scenario;
@@ -104,7 +105,7 @@ final class Soak {
                         .as("end of the faults")
                         .isTrue();
             }
-            if (scenario.ageing && violations.isEmpty()) {
+            if (scenario.ageing && lasted) {
                 violations.addAll(resources.growing());
             }
             String counts = counts(cluster, history);
@@ -145,6 +146,7 @@ final class Soak {
                         .isTrue();
             }
             if (violations.isEmpty()) {
+                lasted = true;
                 history.say("counted to " + javaClients.finishCounting());
             }
         } finally {
