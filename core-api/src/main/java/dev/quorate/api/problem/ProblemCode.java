@@ -72,6 +72,8 @@ public enum ProblemCode {
     DATABASE_SIZE(
             "end long transactions and unused replication slots, which hold back vacuum, and check that autovacuum runs. VACUUM FULL then frees the space, but blocks the instances meanwhile"),
     DATABASE_UNSAFE("set fsync=on, unless the database's provider makes commits durable by other means"),
+    DATABASE_WRAPAROUND(
+            "end long and prepared transactions and unused replication slots, and run VACUUM in the database that the warning names"),
     DISK_SLOW("give the member a faster disk, or one of its own"),
     DISK_FULL("enlarge the volume, or free space on it, but delete none of the member's files"),
     DISK_MISSING(

@@ -10,14 +10,16 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.postgresql.util.GT;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
 /** Gives a failure its kind and remedy, and removes passwords from its message. */
 final class Failures {
     static final String RESTORE =
-            "if a restore is running, wait for its end. Otherwise keep running instances up, save their data with \"quoratectl snapshot save\", and restore the whole schema from a backup. For a new store, choose an unused schema";
+            "if a restore is running, wait for its end. Otherwise keep running instances up, save their data with \"quoratectl snapshot save\" (in an application, with Snapshots.save), and restore the whole schema from a backup. For a new store, choose an unused schema";
     static final String STANDBY =
             "check the database's synchronous standby and its disk. If that standby was promoted, stop the former primary, or let the URL lead only to the new one";
     static final String PRIMARY = "let the URL lead to the writable primary, or list all servers in it";
@@ -29,16 +31,31 @@ final class Failures {
     private static final String UPGRADE =
             "let the schema's owner run sql/postgresql-upgrade-2.sql from Quorate's package, or dev/quorate/log/postgres/upgrade-2.sql from the jar quorate-log-postgres, with the schema's present name in each \"quorate\"";
 
-    /** The pattern matches the start of "SQLSTATE message". PgBouncer has the state 08P01 for all its errors. */
+    /**
+     * The pattern matches the start of "SQLSTATE message @routine". Text decides only where a state has several causes:
+     * PgBouncer has 08P01 for all its errors, and the driver has few states for a failed login.
+     */
     private record Rule(String pattern, Kind kind, String remedy) {}
 
     private static final Rule TLS = new Rule(
-            "08... .*(not support SSL|could not be verified|SSL required|[Cc]hannel [Bb]inding)",
+            "08... .*(SSL required|[Cc]hannel [Bb]inding|Received fatal alert: (?!internal_error)|"
+                    + translated(
+                            "The server does not support SSL.",
+                            "The hostname {0} could not be verified by hostnameverifier {1}.",
+                            "Direct SSL connection was established without ALPN protocol negotiation extension.")
+                    + ")",
             Kind.REJECTED,
             "check sslmode, sslrootcert and the other TLS parameters of the URL against the server's certificate");
+    private static final Rule PARAMETERS = new Rule(
+            "22023|42704|08P01 unsupported startup|08004 .*(GSS|requireAuth)",
+            Kind.REJECTED,
+            "correct the parameters of the URL");
+    private static final Rule STANDBYS = new Rule("08001 .*targetServerType", Kind.UNAVAILABLE, PROMOTE);
+    private static final Rule UNREACHABLE = new Rule("08|57P", Kind.UNAVAILABLE, REACH);
     private static final Rule OTHER = new Rule("", Kind.UNAVAILABLE, "see the database's log");
     private static final List<Rule> RULES = List.of(
             TLS,
+            PARAMETERS,
             new Rule(
                     "28|08004|08P01 .*(authentication failed|no such user)",
                     Kind.REJECTED,
@@ -48,13 +65,17 @@ final class Failures {
                     Kind.REJECTED,
                     "correct the database's name in the URL, or create that database"),
             new Rule(
-                    "08P01 (An error occurred while setting up|Protocol error)",
+                    "08P01 (Protocol error|"
+                            + translated(
+                                    "An error occurred while setting up the SSL connection.",
+                                    "An error occurred while setting up the GSS Encoded connection.",
+                                    "Protocol error.  Session setup failed.")
+                            + ")",
                     Kind.REJECTED,
                     "check the port, because this server does not speak PostgreSQL's protocol"),
-            new Rule("22023|42704|08P01 unsupported startup", Kind.REJECTED, "correct the parameters of the URL"),
             new Rule("25006", Kind.REJECTED, PRIMARY),
             new Rule(
-                    "QS007|42501 .*row-level security",
+                    "QS007|42501 .*@(ExecWithCheckOptions|check_enable_rls)",
                     Kind.REJECTED,
                     "let the tables' owner run ALTER TABLE ... DISABLE ROW LEVEL SECURITY, or give the role a policy that permits all rows"),
             new Rule(
@@ -71,7 +92,7 @@ final class Failures {
             new Rule(
                     "QS004",
                     Kind.UNUSABLE,
-                    "stop that server, and let the URL lead to the current primary; start no instance until then. If you have restored it on purpose, save the later writes with \"quoratectl snapshot save\" from each instance, keep the highest revision, and restart all instances"),
+                    "stop that server, and let the URL lead to the current primary; start no instance until then. If you have restored it on purpose, save the later writes with \"quoratectl snapshot save\" (in an application, with Snapshots.save) from each instance, keep the highest revision, remove the servers with a later timeline from the URL, and restart all instances"),
             new Rule(
                     "QS005",
                     Kind.UNUSABLE,
@@ -80,49 +101,72 @@ final class Failures {
             new Rule("QS006", Kind.UNUSABLE, UPGRADE),
             new Rule("QW001", Kind.UNAVAILABLE, STANDBY),
             new Rule("QW00[23]|40", Kind.UNAVAILABLE, "a retry is enough, which an instance makes by itself"),
+            new Rule("QW004", Kind.UNAVAILABLE, "remove the cause of this warning, such as a trigger or an extension"),
+            new Rule(
+                    "57014",
+                    Kind.UNAVAILABLE,
+                    "raise the role's statement_timeout, unless the call was cancelled by hand"),
             new Rule("55P03", Kind.UNAVAILABLE, "end the transaction that holds the lock"),
             new Rule(
-                    "53300",
+                    "53300|08P01 no more connections",
                     Kind.UNAVAILABLE,
                     "raise the connection limit, so that each instance can open four connections"),
             new Rule("53", Kind.UNAVAILABLE, "give the database more disk space or memory"),
-            new Rule("08001 .*targetServerType", Kind.UNAVAILABLE, PROMOTE),
-            new Rule("08|57P", Kind.UNAVAILABLE, REACH));
+            STANDBYS,
+            UNREACHABLE);
 
     private Failures() {}
+
+    /** Returns a pattern for messages of the driver in the JVM's language. */
+    private static String translated(String... messages) {
+        return Stream.of(messages)
+                .map(message -> Pattern.quote(GT.tr(message, "#", "#")).replace("#", "\\E.*\\Q"))
+                .collect(Collectors.joining("|"));
+    }
+
+    private record Diagnosis(Rule rule, String message) {}
+
+    private static Diagnosis diagnose(Throwable failure) {
+        String message = FailureText.of(failure);
+        String state = "";
+        String routine = "";
+        Rule byType = null;
+        for (Throwable cause : Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(16)
+                .toList()) {
+            if (cause instanceof SharedLogException known) {
+                return new Diagnosis(new Rule("", known.kind(), known.remedy()), FailureText.of(known));
+            } else if (cause instanceof SQLException sql && sql.getSQLState() != null) {
+                state = sql.getSQLState();
+            } else if (cause instanceof GeneralSecurityException || cause instanceof FileNotFoundException) {
+                byType = TLS;
+            } else if (cause instanceof ClassNotFoundException && !state.isEmpty()) { // a plugin that the URL names
+                byType = PARAMETERS;
+            }
+            ServerErrorMessage server = cause instanceof PSQLException driver ? driver.getServerErrorMessage() : null;
+            if (server != null) {
+                message = Objects.requireNonNullElse(server.getMessage(), state); // its details may quote a row
+                routine = " @" + server.getRoutine();
+            }
+        }
+        String text = state + " " + message + routine;
+        Rule byState = RULES.stream()
+                .filter(each -> Pattern.compile(each.pattern()).matcher(text).lookingAt())
+                .findFirst()
+                .orElse(OTHER);
+        return new Diagnosis(byType == null ? byState : byType, message);
+    }
 
     static SharedLogException of(Throwable failure) {
         if (failure instanceof SharedLogException known) {
             return known;
         }
-        String message = FailureText.of(failure);
-        String state = "";
-        boolean certificate = false;
-        for (Throwable cause : Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(16)
-                .toList()) {
-            if (cause instanceof SQLException sql && sql.getSQLState() != null) {
-                state = sql.getSQLState();
-            }
-            ServerErrorMessage server = cause instanceof PSQLException driver ? driver.getServerErrorMessage() : null;
-            if (server != null) {
-                message = Objects.requireNonNullElse(server.getMessage(), state); // its details may quote a row
-            }
-            certificate |= cause instanceof GeneralSecurityException || cause instanceof FileNotFoundException;
-        }
-        String text = state + " " + message;
-        Rule rule = certificate
-                ? TLS
-                : RULES.stream()
-                        .filter(each ->
-                                Pattern.compile(each.pattern()).matcher(text).lookingAt())
-                        .findFirst()
-                        .orElse(OTHER);
+        Diagnosis found = diagnose(failure);
         // A DataSource may quote its URL.
         return new SharedLogException(
-                rule.kind(),
-                message.replaceAll("(?i)(password=).*", "$1***").replaceAll("://.*@", "://***@"),
-                rule.remedy());
+                found.rule.kind(),
+                found.message.replaceAll("(?i)(password=).*", "$1***").replaceAll("://.*@", "://***@"),
+                found.rule.remedy());
     }
 
     static SharedLogException ofLogin(Throwable failure, String password) {
@@ -137,9 +181,11 @@ final class Failures {
                 plain.remedy() + (padded ? ". The password begins or ends with white space" : ""));
     }
 
-    /** Returns whether a connection is still fit for use. After other failures, a new one may reach a better server. */
-    static boolean keepsConnection(Throwable failure) {
-        return failure instanceof SQLException sql
-                && String.valueOf(sql.getSQLState()).matches("QW...|40...|55P03|57014");
+    static boolean isUnreachable(Throwable failure) {
+        return diagnose(failure).rule.equals(UNREACHABLE);
+    }
+
+    static boolean findsNoPrimary(Throwable failure) {
+        return List.of(UNREACHABLE, STANDBYS).contains(diagnose(failure).rule);
     }
 }

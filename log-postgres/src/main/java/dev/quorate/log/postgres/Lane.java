@@ -193,7 +193,6 @@ final class Lane {
         }
 
         private <T> void perform(Call<T> call) {
-            boolean prepared = false;
             try {
                 Session open = session;
                 if (open == null) {
@@ -201,15 +200,12 @@ final class Lane {
                     session = open;
                     open.prepare(timeoutMillis);
                 }
-                prepared = true;
                 if (!call.result.isDone()) {
                     call.result.complete(call.work.run(open));
                 }
             } catch (SQLException | RuntimeException | LinkageError | VirtualMachineError | AssertionError e) {
                 call.result.completeExceptionally(Failures.of(e));
-                if (!prepared || !Failures.keepsConnection(e)) {
-                    disconnect();
-                }
+                disconnect(); // the address may lead to a better server by now
             }
         }
 

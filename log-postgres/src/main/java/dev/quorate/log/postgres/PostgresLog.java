@@ -2,6 +2,7 @@
 package dev.quorate.log.postgres;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.log.postgres.Tables.Layout;
 import dev.quorate.raft.spi.SharedLog;
 import java.nio.ByteBuffer;
@@ -15,15 +16,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.PSQLWarning;
 
 /** Each call is one statement, which runs a routine of {@code schema.sql} or {@code upgrade-2.sql}. */
 final class PostgresLog implements SharedLog {
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
             1, body -> Lane.thread("timer", body), new ThreadPoolExecutor.DiscardPolicy());
-    private final int client = new SecureRandom().nextInt();
+    private final AtomicInteger client = new AtomicInteger(new SecureRandom().nextInt());
     private final Schema schema;
     private final Tables tables;
     private final Primaries primaries;
@@ -34,6 +38,7 @@ final class PostgresLog implements SharedLog {
     private final Lane chores;
     private final Lane listener;
     private volatile long storeId;
+    private volatile String wraparound = ""; // the warning of the last append
     private volatile @Nullable Hints hints;
 
     private interface Call<T> {
@@ -93,12 +98,33 @@ final class PostgresLog implements SharedLog {
                 }
                 return result;
             } catch (SQLException e) {
-                if (primaries.movesOn(e, session, turn)) {
+                SQLException failure = explain(e, session);
+                if (primaries.movesOn(failure, session, turn)) {
                     reconnect();
                 }
-                throw schema.explain(e, session);
+                throw failure;
             }
         });
+    }
+
+    /**
+     * Names the backend that blocks a call. An earlier append whose connection has died keeps this client's lock until
+     * TCP gives up, so the client takes another number. Ending that backend could interrupt a wait for the standby.
+     */
+    private SQLException explain(SQLException failure, Session session) throws SQLException {
+        if (!(failure instanceof PSQLException && "QW001".equals(failure.getSQLState()))) { // not from admit_v1
+            return schema.explain(failure, session);
+        }
+        String own = "objid = ?::int::oid";
+        String dead = schema.holders(session, own + " AND wait_event_type = 'Client'", client.get());
+        if (!dead.isEmpty()) {
+            client.incrementAndGet();
+            return new SQLException("the connection of an earlier append has died: " + dead, "QW002");
+        }
+        String waiting = schema.holders(session, own, client.get());
+        return waiting.isEmpty()
+                ? failure
+                : new SQLException("an earlier append still waits for its commit: " + waiting, "QW001");
     }
 
     @Override
@@ -141,7 +167,9 @@ final class PostgresLog implements SharedLog {
         String sql = "CALL \"quorate\".append_v1(?, ?, ?, ?, ?, ?)";
         // An append that misses the last rows violates the primary key, so a success is conclusive.
         return call(appends, tail -> tail.appended() != 0, (session, layout) -> {
-            Object[] all = {known.row(), known.link(), (layout.stamps() ? "stamped " : "") + identity, client, data};
+            Object[] all = {
+                known.row(), known.link(), (layout.stamps() ? "stamped " : "") + identity, client.get(), data
+            };
             Tail tail = query(session, layout, sql, result -> appended(result, layout, known, data), all);
             Hints active = hints;
             if (announce && active != null && tail.appended() != 0) {
@@ -151,8 +179,8 @@ final class PostgresLog implements SharedLog {
         });
     }
 
-    private static Tail appended(ResultSet result, Layout layout, Position known, Bytes data) throws SQLException {
-        rejectWarnings(result);
+    private Tail appended(ResultSet result, Layout layout, Position known, Bytes data) throws SQLException {
+        wraparound = checkWarnings(result);
         List<Row> rows = page(result);
         byte[] link = result.getBytes("own_link");
         if (link == null) {
@@ -174,14 +202,24 @@ final class PostgresLog implements SharedLog {
     }
 
     /**
-     * PostgreSQL reports an interrupted wait for the standby as a success with a warning. Class 00 is a mere notice.
+     * PostgreSQL reports an interrupted wait for the standby as a success with a warning, and a fork may have other
+     * such warnings. So only that of a transaction ID wraparound is accepted, and returned. Class 00 is a mere notice.
      */
-    private static void rejectWarnings(ResultSet result) throws SQLException {
+    private static String checkWarnings(ResultSet result) throws SQLException {
+        String accepted = "";
         for (SQLWarning each = result.getStatement().getWarnings(); each != null; each = each.getNextWarning()) {
-            if (!"00000".equals(each.getSQLState())) {
-                throw new SQLException("an append may not be durable: " + each.getMessage(), "QW001");
+            String routine = each instanceof PSQLWarning sent
+                    ? sent.getServerErrorMessage().getRoutine()
+                    : "";
+            if ("GetNewTransactionId".equals(routine)) {
+                accepted = FailureText.of(each);
+            } else if (!"00000".equals(each.getSQLState())) {
+                throw new SQLException(
+                        "an append may not be durable: " + FailureText.of(each),
+                        "SyncRepWaitForLSN".equals(routine) ? "QW001" : "QW004");
             }
         }
+        return accepted;
     }
 
     private static Server server(ResultSet result, Layout layout) throws SQLException {
@@ -264,7 +302,7 @@ final class PostgresLog implements SharedLog {
     @Override
     public CompletableFuture<Boolean> restore(String identity, StoredSnapshot snapshot) {
         Session.Reader<Boolean> reader = result -> {
-            rejectWarnings(result);
+            checkWarnings(result);
             return result.getBoolean(1);
         };
         Object[] all = {identity, snapshot.position().link(), snapshot.id(), snapshot.parts(), snapshot.manifest()};
@@ -273,12 +311,17 @@ final class PostgresLog implements SharedLog {
 
     @Override
     public CompletableFuture<Condition> inspect() {
+        // Neon runs with fsync=off, because its storage service makes commits durable.
         String sql = """
                 SELECT (SELECT sum(pg_total_relation_size('"quorate".' || name))
                         FROM unnest(ARRAY['store', 'log', 'durable', 'snapshot', 'part']) name),
-                  current_setting('fsync')::boolean, current_setting('synchronous_standby_names') <> ''
+                  current_setting('fsync')::boolean OR coalesce(current_setting('neon.tenant_id', true), '') <> '',
+                  current_setting('synchronous_standby_names') <> ''
                 FROM "quorate".state_v1(?)""";
-        return chore(sql, row -> new Condition(row.getLong(1), row.getBoolean(2), row.getBoolean(3)));
+        return chore(
+                sql,
+                row -> new Condition(
+                        row.getLong(1), row.getBoolean(2), row.getBoolean(3), primaries.hidesTimeline(), wraparound));
     }
 
     @Override

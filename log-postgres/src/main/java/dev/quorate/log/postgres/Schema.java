@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Objects;
 
@@ -24,7 +23,7 @@ final class Schema {
 
     /** The backends that have held one of the store's locks for a while. Other roles hide their times. */
     private static final String HOLDERS = """
-            SELECT string_agg(DISTINCT 'backend ' || pid || ' (' || concat_ws(', ', usename, nullif(application_name, '')) || ')', ', ')
+            SELECT string_agg(DISTINCT 'backend ' || pid || ' (' || concat_ws(', ', usename, nullif(application_name, ''), 'waiting for ' || wait_event) || ')', ', ')
             FROM pg_locks l JOIN pg_stat_activity a USING (pid) JOIN pg_class c ON c.oid IN (l.relation, l.classid)
             WHERE granted AND datname = current_database() AND c.relnamespace = to_regnamespace('"quorate"')
               AND coalesce(xact_start < now() - interval '2 s', true) AND\s""";
@@ -67,7 +66,7 @@ final class Schema {
             }
         }
         // Otherwise each restart of an instance would leave another waiting backend.
-        String waiting = session.query(qualify(HOLDERS + "wait_event = 'SyncRep'"), Schema::text);
+        String waiting = holders(session, "wait_event = 'SyncRep'");
         if (!waiting.isEmpty()) {
             throw new SQLException("commits wait for a synchronous standby: " + waiting, "QW001");
         }
@@ -104,15 +103,15 @@ final class Schema {
         if (!"55P03".equals(failure.getSQLState())) {
             return failure;
         }
-        String holders = session.query(
-                qualify(HOLDERS + "mode <> 'AccessShareLock' AND wait_event_type IS DISTINCT FROM 'Lock'"),
-                Schema::text);
+        String holders = holders(session, "mode <> 'AccessShareLock' AND wait_event_type IS DISTINCT FROM 'Lock'");
         return holders.isEmpty()
                 ? failure
                 : new SQLException("lock timeout: the store is locked by " + holders, "55P03");
     }
 
-    private static String text(ResultSet row) throws SQLException {
-        return Objects.requireNonNullElse(row.getString(1), "");
+    /** Names the backends that hold a lock of the store and meet a condition. Empty if there is none. */
+    String holders(Session session, String condition, Object... arguments) throws SQLException {
+        return session.query(
+                qualify(HOLDERS + condition), row -> Objects.requireNonNullElse(row.getString(1), ""), arguments);
     }
 }

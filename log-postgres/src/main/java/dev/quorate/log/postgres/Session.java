@@ -24,6 +24,9 @@ final class Session {
     private static final Pattern DERIVED =
             Pattern.compile("-YB-|Redshift|Greenplum|Cloudberry|Materialize|RisingWave|QuestDB|CrateDB|openGauss");
 
+    /** Without this prefix, Pgpool may send a query to a standby. */
+    private static final String ON_PRIMARY = "/*NO LOAD BALANCE*/";
+
     private final Connection connection;
     private boolean direct;
 
@@ -72,7 +75,7 @@ final class Session {
 
     /** Runs a statement that returns at least one row. */
     <T> T query(String sql, Reader<T> reader, Object... arguments) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+        try (PreparedStatement statement = connection.prepareStatement(ON_PRIMARY + sql)) {
             statement.unwrap(PGStatement.class).setPrepareThreshold(direct ? 1 : 0);
             statement.setQueryTimeout(0); // a timeout would cancel the wait for the standby
             for (int i = 0; i < arguments.length; i++) {

@@ -35,6 +35,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 /** Logins, pools, and connections that hang. */
@@ -65,6 +67,8 @@ class ConnectionsTest {
                 assertLoginFails(each.url() + "x", Kind.REJECTED, "create that database");
             }
             assertLoginFails(database.url().replace(TestPostgres.PASSWORD, ""), Kind.REJECTED, "no password");
+            assertLoginFails(database.jdbcUrl() + "&socketFactory=a.Missing", Kind.REJECTED, "correct the parameters");
+            assertLoginFails(database.url() + "?require_auth=md5", Kind.REJECTED, "correct the parameters");
             assertLoginFails(database.at(FreePort.next()).url(), Kind.UNAVAILABLE, "refused");
         } finally {
             driver.removeHandler(handler);
@@ -180,6 +184,37 @@ class ConnectionsTest {
             failure(Kind.UNAVAILABLE, appending);
             failure(Kind.UNAVAILABLE, publishing);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void appendsAgainWhileTheBackendOfADeadConnectionRemains(int format) throws IOException {
+        database.createStore(format);
+        try (FreezingProxy proxy = new FreezingProxy(server.port())) {
+            SharedLog log =
+                    clients.open(PostgresDatabase.of(database.at(proxy.port()).url())
+                            .withNotifications(false)
+                            .connect(2000));
+            String identity = await(append(log)).server().identity();
+            proxy.freezeNext();
+            failure(Kind.UNAVAILABLE, log.append(identity, Position.ORIGIN, DATA, false));
+            database.await("SELECT count(*) = 1" + OURS + " AND xact_start < now() - interval '2 s'");
+
+            assertThat(failure(Kind.UNAVAILABLE, append(log)))
+                    .contains("backend ", "waiting for Client")
+                    .doesNotContain("standby");
+            assertThat(await(append(log)).rows()).hasSize(3);
+        }
+    }
+
+    @Test
+    void asksPgpoolToSendEachQueryToThePrimary() {
+        SharedLog log = clients.open(database);
+        await(append(log));
+        head(log);
+
+        assertThat(database.sql("SELECT bool_and(starts_with(query, '/*NO LOAD BALANCE*/'))" + OURS))
+                .isEqualTo("t");
     }
 
     @Test

@@ -122,16 +122,15 @@ class FailoverTest {
                     + "?hostRecheckSeconds=0";
             SharedLog log = clients.open(PostgresDatabase.of(url).connect(3000));
             await(append(log));
+            assertThat(await(log.inspect()).hidesTimeline()).isFalse();
             assertThat(await(log.inspect()).synchronousStandby()).isTrue();
 
             standby.promote();
             failure(Kind.UNAVAILABLE, append(log));
-            assertThat(failure(Kind.UNAVAILABLE, append(log))).contains("promoted");
+            assertThat(failure(Kind.UNAVAILABLE, append(log))).contains("promoted", "waiting for SyncRep");
             assertThat(await(append(log)).appended()).isEqualTo(2);
             String promoted = identity(log);
-            SharedLog starting = clients.of(url);
-            failure(Kind.UNAVAILABLE, starting.open());
-            assertThat(identity(clients.open(starting))).isEqualTo(promoted);
+            assertThat(identity(clients.open(clients.of(url)))).isEqualTo(promoted);
 
             server.crash();
             SharedLog later = clients.open(clients.of(url));
@@ -149,6 +148,42 @@ class FailoverTest {
         }
     }
 
+    private String urlOf(TestPostgres first, TestPostgres second) {
+        return database.at(second.port()).url().replace("@", "@127.0.0.1:" + first.port() + ",");
+    }
+
+    @Test
+    void followsAnAddressThatMovesLongAfterThePromotion() {
+        PGSimpleDataSource address = new PGSimpleDataSource();
+        address.setUrl(database.jdbcUrl());
+        SharedLog log = clients.open(PostgresDatabase.of(address).connect(3000));
+        String former = identity(log);
+        try (TestPostgres standby = server.standby(true)) {
+            standby.promote();
+            failure(Kind.UNAVAILABLE, append(log));
+            assertThat(failure(Kind.UNAVAILABLE, append(log))).contains("promoted");
+
+            address.setUrl(database.at(standby.port()).jdbcUrl());
+            assertThat(await(append(log)).server().identity()).isNotEqualTo(former);
+        }
+    }
+
+    @Test
+    void comparesTheTimelinesOfAllHostsBeforeTheFirstWrite() {
+        SharedLog former = clients.open(database);
+        try (TestPostgres promoted = server.standby(false)) {
+            promoted.promote();
+            await(append(clients.open(clients.of(urlOf(server, promoted)))));
+            assertThat(head(clients.open(database.at(promoted.port())))).isOne();
+
+            try (TestPostgres follower = promoted.standby(false)) {
+                SharedLog log = clients.open(clients.of(urlOf(server, follower)));
+                assertThat(failure(Kind.UNUSABLE, log.catalog())).contains("timeline 1", "timeline 2");
+            }
+            assertThat(head(former)).isZero();
+        }
+    }
+
     @Test
     void reportsTheCauseOfAnEarlierHostIfTheLastOneIsDown() {
         try (TestPostgres standby = server.standby(false)) {
@@ -163,7 +198,9 @@ class FailoverTest {
     void worksOnAServerThatHidesItsTimeline() {
         database.as("postgres").sql("REVOKE EXECUTE ON FUNCTION pg_control_system FROM PUBLIC");
 
-        assertThat(await(append(clients.open(database))).appended()).isEqualTo(1);
+        SharedLog log = clients.open(clients.of(urlOf(server, server)));
+        assertThat(await(append(log)).appended()).isEqualTo(1);
+        assertThat(await(log.inspect()).hidesTimeline()).isTrue();
     }
 
     @Test

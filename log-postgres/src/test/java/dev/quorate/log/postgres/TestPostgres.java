@@ -214,6 +214,15 @@ public final class TestPostgres implements AutoCloseable {
         run("pg_ctl", "stop", "--mode=fast");
     }
 
+    /** Restarts the server about 30 million transactions before a wraparound, unless it can vacuum meanwhile. */
+    void skipTransactions() {
+        int segment = 2019; // of 2^20 transactions each
+        stop();
+        run("pg_resetwal", "-x", String.valueOf(segment << 20), "data");
+        run("/bin/sh", "-c", "truncate -s256K data/pg_xact/$(printf %04X " + segment + ")");
+        start();
+    }
+
     /** Ends the server at once, so that it loses the WAL in its buffers. */
     public void crash() {
         run("pg_ctl", "stop", "--mode=immediate");

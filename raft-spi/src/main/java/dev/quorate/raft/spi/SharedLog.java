@@ -149,8 +149,11 @@ public interface SharedLog extends AutoCloseable {
      * @param sizeBytes of the store's tables, with their indexes and dead rows
      * @param fsync whether commits are flushed to the disk
      * @param synchronousStandby whether commits wait for a standby
+     * @param hidesTimeline whether the client is unable to recognize a restarted former primary
+     * @param wraparound the server's warning that it runs out of transaction IDs; otherwise empty
      */
-    record Condition(long sizeBytes, boolean fsync, boolean synchronousStandby) {}
+    record Condition(
+            long sizeBytes, boolean fsync, boolean synchronousStandby, boolean hidesTimeline, String wraparound) {}
 
     CompletableFuture<Condition> inspect();
 

@@ -286,7 +286,7 @@ public final class FakeDatabase implements LogDatabase {
         long bytes = tables.rows.values().stream()
                 .mapToLong(row -> row.data().length())
                 .sum();
-        return new SharedLog.Condition(bytes, true, false);
+        return new SharedLog.Condition(bytes, true, false, false, "");
     }
 
     public synchronized Pruned prune(String expected, long keptRow) {

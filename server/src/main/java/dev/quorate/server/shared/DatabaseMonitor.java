@@ -39,6 +39,7 @@ public final class DatabaseMonitor {
     private volatile @Nullable Condition condition; // null while it is unknown
     private int loggedFormat;
     private boolean loggedOutdated;
+    private boolean loggedTimeline;
     private long countedLosses;
     private long dueNanos;
 
@@ -114,6 +115,16 @@ public final class DatabaseMonitor {
         if (known != null && !known.fsync()) {
             found.add(ProblemCode.DATABASE_UNSAFE.of(
                     "the database runs with fsync=off, so a crash of its host can lose or corrupt the store"));
+        }
+        if (known != null && !known.wraparound().isEmpty()) {
+            found.add(ProblemCode.DATABASE_WRAPAROUND.of(
+                    "the database server will reject all writes when it runs out of transaction IDs: "
+                            + known.wraparound()));
+        }
+        if (known != null && known.hidesTimeline() && !loggedTimeline) {
+            loggedTimeline = true;
+            LOG.warn(
+                    "the database hides its timeline, so this instance cannot reject a restarted former primary; if possible, let its role call pg_control_system(), pg_current_wal_lsn() and pg_walfile_name()");
         }
         if (started && known != null && known.sizeBytes() > SPARE_BYTES + COPIES_MAX * storeBytes.getAsLong()) {
             found.add(ProblemCode.DATABASE_SIZE.of("the tables take " + (known.sizeBytes() >> 20) + " MiB, over "

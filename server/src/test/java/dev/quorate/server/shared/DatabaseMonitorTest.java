@@ -21,7 +21,7 @@ class DatabaseMonitorTest implements Clock {
     private long now;
     private Contact contact = new Contact(true, 0, 0, 2, 0);
     private CompletableFuture<Condition> answer =
-            CompletableFuture.completedFuture(new Condition(2L << 30, false, true));
+            CompletableFuture.completedFuture(new Condition(2L << 30, false, true, false, ""));
     private final DatabaseMonitor monitor = new DatabaseMonitor(
             (SharedLog) Proxy.newProxyInstance(
                     getClass().getClassLoader(),
@@ -47,6 +47,16 @@ class DatabaseMonitorTest implements Clock {
     }
 
     @Test
+    void reportsAWraparoundWhileTheDatabaseWarnsOfIt() {
+        answer = CompletableFuture.completedFuture(new Condition(5, true, true, true, "must be vacuumed"));
+        assertThat(codes()).containsExactly("database.wraparound");
+        assertThat(monitor.poll(true).get(0).cause()).endsWith("must be vacuumed");
+        answer = CompletableFuture.completedFuture(new Condition(5, true, true, true, ""));
+        now = 60 * SECOND;
+        assertThat(monitor.poll(false)).isEmpty();
+    }
+
+    @Test
     void probesEachMinuteAndKnowsNothingAfterAFailure() {
         assertThat(codes()).containsExactly("database.unsafe", "database.size");
         assertThat(metrics.value("quorate_database_synchronous_standby")).isOne();
@@ -66,7 +76,7 @@ class DatabaseMonitorTest implements Clock {
         contact = new Contact(false, 0, 1, 2, 0);
         assertThat(codes()).isEmpty();
         assertThat(metrics.value("quorate_database_up")).isZero();
-        answer = CompletableFuture.completedFuture(new Condition(5, true, false));
+        answer = CompletableFuture.completedFuture(new Condition(5, true, false, false, ""));
         contact = new Contact(true, now, 1, 2, 0);
         assertThat(codes()).isEmpty();
         assertThat(metrics.value("quorate_database_size_bytes")).isEqualTo(5);

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.log.postgres;
+
+import dev.quorate.api.text.FailureText;
+import dev.quorate.files.UserText;
+import dev.quorate.raft.spi.SharedLogException;
+import dev.quorate.raft.spi.SharedLogException.Kind;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.Driver;
+
+/** Connects to the first suitable host of a list. Its failures do not contain the password. */
+final class Login implements Connector {
+    private final List<String> hosts;
+    private final String database;
+    private final Properties settings;
+    private final @Nullable Path passwordFile;
+
+    Login(List<String> hosts, String database, Properties settings, @Nullable Path passwordFile) {
+        this.hosts = hosts;
+        this.database = database;
+        this.settings = settings;
+        this.passwordFile = passwordFile;
+    }
+
+    @Override
+    public Connection open() {
+        Properties properties = properties();
+        Exception failure;
+        try {
+            return connect(String.join(",", hosts), properties);
+        } catch (SQLException | RuntimeException e) {
+            failure = e;
+        }
+        // The driver reports only the last host's failure. If that host is down or a standby, another has the cause.
+        properties.putAll(Map.of("connectTimeout", "1", "socketTimeout", "1"));
+        for (int i = 0; hosts.size() > 1 && i < hosts.size() && Failures.findsNoPrimary(failure); i++) {
+            try {
+                return connect(hosts.get(i), properties);
+            } catch (SQLException | RuntimeException e) {
+                failure = Failures.isUnreachable(e) ? failure : e;
+            }
+        }
+        throw Failures.ofLogin(failure, properties.getProperty("password", ""));
+    }
+
+    @Override
+    public Connection probe() {
+        Properties properties = properties();
+        properties.putAll(Map.of("connectTimeout", "3", "socketTimeout", "3", "targetServerType", "any"));
+        try {
+            return connect(hosts.get(0), properties);
+        } catch (SQLException | RuntimeException e) {
+            throw Failures.ofLogin(e, properties.getProperty("password", ""));
+        }
+    }
+
+    private Connection connect(String servers, Properties properties) throws SQLException {
+        return Objects.requireNonNull(
+                new Driver().connect("jdbc:postgresql://" + servers + "/" + database, properties));
+    }
+
+    private Properties properties() {
+        Properties properties = (Properties) settings.clone();
+        if (passwordFile != null) {
+            properties.setProperty("password", readPassword(passwordFile));
+        }
+        return properties;
+    }
+
+    private static String readPassword(Path file) {
+        String fault;
+        try {
+            List<String> lines = UserText.readAll(file)
+                    .lines()
+                    .filter(line -> !line.isBlank())
+                    .toList();
+            if (lines.size() == 1) {
+                return lines.get(0);
+            }
+            fault = file + (lines.isEmpty() ? " is empty" : " has several lines");
+        } catch (IOException e) {
+            fault = FailureText.of(e);
+        }
+        throw new SharedLogException(
+                Kind.REJECTED,
+                "cannot read the database's password file: " + fault,
+                "name a readable file that holds only the password");
+    }
+}
