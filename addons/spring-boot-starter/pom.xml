@@ -46,6 +46,10 @@
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-jdbc</artifactId><version>6.2.19</version><scope>test</scope></dependency>
     <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>6.3.3</version><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.tomcat</groupId><artifactId>tomcat-jdbc</artifactId><version>10.1.55</version><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.commons</groupId><artifactId>commons-dbcp2</artifactId><version>2.13.0</version><scope>test</scope>
+      <exclusions><exclusion><groupId>commons-logging</groupId><artifactId>commons-logging</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-database-postgresql</artifactId><version>11.7.2</version><scope>test</scope>
       <exclusions><exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId></exclusion></exclusions>
     </dependency>
@@ -79,6 +83,8 @@
             <dependency>dev.quorate:quorate-log-postgres</dependency>
             <dependency>dev.quorate:quorate-raft-spi</dependency>
             <dependency>com.zaxxer:HikariCP</dependency>
+            <dependency>org.apache.tomcat:tomcat-jdbc</dependency>
+            <dependency>org.apache.commons:commons-dbcp2</dependency>
             <dependency>org.flywaydb:flyway-database-postgresql</dependency>
             <dependency>org.yaml:snakeyaml</dependency>
             <dependency>ch.qos.logback:logback-classic</dependency>

@@ -41,6 +41,7 @@ public final class QuorateBuilder {
     private @Nullable Executor executor;
     private @Nullable Metrics metrics;
     private @Nullable Duration startLimit;
+    private @Nullable Supplier<String> currentUrl;
 
     QuorateBuilder(Function<StoreOptions, Store> opener) {
         this.opener = opener;
@@ -168,6 +169,13 @@ public final class QuorateBuilder {
         return this;
     }
 
+    /** Asks for the URL of a database again before each connection. The store keeps its first settings and schema. */
+    @API(status = API.Status.INTERNAL)
+    public QuorateBuilder currentUrl(Supplier<String> url) {
+        currentUrl = Arguments.present(url, "URL");
+        return this;
+    }
+
     /**
      * Opens the store. An embedded member is ready on return; in a cluster, this waits for a majority of the members.
      * With the autopilot, a new cluster waits for all seeds, and a seed waits until it votes.
@@ -179,7 +187,15 @@ public final class QuorateBuilder {
         Scheduler scheduler = Scheduler.create();
         StoreOptions.Tls tls = new StoreOptions.Tls(keys, trust, certificateFile, keyFile, authoritiesFile);
         Store store = opener.apply(new StoreOptions(
-                user, password, followInterval, tls, Duration.ofNanos(limitNanos), scheduler, metrics, startLimit));
+                user,
+                password,
+                followInterval,
+                tls,
+                Duration.ofNanos(limitNanos),
+                scheduler,
+                metrics,
+                startLimit,
+                currentUrl));
         return new DefaultQuorate(new Context(new Client(store, executor, scheduler, limitNanos, ttl)));
     }
 }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param scheduler clock and timer of the client
  * @param metrics a further receiver of the measurements of the member that the URL starts
  * @param startLimit limit of the wait for that member; null for none
+ * @param currentUrl gives the URL for each connection to a database; null if it never changes
  */
 @API(status = API.Status.INTERNAL)
 // More than seven components: one per option of the builder
@@ -33,7 +34,8 @@ public record StoreOptions(
         Duration timeLimit,
         Scheduler scheduler,
         @Nullable Metrics metrics,
-        @Nullable Duration startLimit) {
+        @Nullable Duration startLimit,
+        @Nullable Supplier<String> currentUrl) {
     /**
      * Refuses the options that only a connection has.
      *

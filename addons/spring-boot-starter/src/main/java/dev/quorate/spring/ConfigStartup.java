@@ -15,6 +15,7 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.event.ApplicationStartingEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.logging.DeferredLog;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextInitializer;
@@ -55,7 +56,8 @@ final class ConfigStartup implements ApplicationListener<SpringApplicationEvent>
             // An initializer or a test may have set the URL by now.
             ConfigurableApplicationContext context = initialized.getApplicationContext();
             if (!loaded && !load(context.getEnvironment(), context::getParent, true)) {
-                log.warn("Nothing is imported from Quorate, because quorate.url is not set");
+                log.warn("Nothing is imported from Quorate, because quorate.url is not set, or needs "
+                        + DatabaseUrl.PROPERTY);
             }
             if (imported != null) {
                 imported.joinTo(context);
@@ -102,11 +104,13 @@ final class ConfigStartup implements ApplicationListener<SpringApplicationEvent>
         }
         boolean needed = lastChance && places.stream().anyMatch(place -> !place.optional);
         QuorateProperties properties = QuorateProperties.of(environment);
+        boolean lacksPool = properties.hasScheme(DataSourceLink.SCHEME)
+                && DatabaseUrl.ofPool(Binder.get(environment)).matches("(\\$\\{.*)?");
         if (SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)
                 && (properties.embedded() || properties.lacksUrl())) {
             log.info("AOT processing opens no embedded store, so stored properties do not affect which beans exist");
             return true;
-        } else if (!needed && properties.lacksUrl()) {
+        } else if (!needed && (properties.lacksUrl() || lacksPool)) {
             return false;
         }
         sources.processed(environment, processors);

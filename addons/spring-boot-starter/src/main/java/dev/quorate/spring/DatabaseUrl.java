@@ -15,16 +15,13 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
-/**
- * Completes a database URL with the settings of the application's data source. It reads properties and no bean, because
- * an import opens the store before any bean exists. The store never uses the application's pool.
- */
+/** Completes a database URL with the properties {@code spring.datasource.*}, which exist before any bean. */
 final class DatabaseUrl {
     static final String PROPERTY = "spring.datasource.url";
-    private static final Pattern SCHEME = Pattern.compile("(?i)\\s*(jdbc|postgres|postgresql):");
+    private static final Pattern SCHEME = Pattern.compile("(?i)\\s*(datasource|jdbc|postgres|postgresql):");
 
     /** Parameters that can lead to another server or database. */
-    private static final Pattern ADDRESS = Pattern.compile("(?i)(pg)?(host|port|dbname)|service");
+    static final Pattern ADDRESS = Pattern.compile("(?i)(pg)?(host|port|dbname)|service");
 
     private DatabaseUrl() {}
 
@@ -35,19 +32,15 @@ final class DatabaseUrl {
     /** Returns the URL to open, which may contain a password. A user that is not empty replaces any other. */
     static String complete(String written, String user, String password, Environment environment) {
         String url = written.strip();
-        if (url.matches("(?is)(jdbc:)?postgres.*")
-                && !ClassUtils.isPresent("org.postgresql.Driver", DatabaseUrl.class.getClassLoader())) {
-            throw new QuorateSettingsException(
-                    "quorate.url names a PostgreSQL database, but its driver is not on the class path",
-                    "Add the dependency org.postgresql:postgresql.");
+        if (url.matches("(?is)(jdbc:)?postgres.*")) {
+            requireDriver();
         }
         Binder binder = Binder.get(environment);
-        String own = first(binder, "hikari.jdbc-url", "url").orElse("").strip();
         Map<String, String> added = new TreeMap<>();
-        if (!own.isEmpty() && (url.equals(own) || url.startsWith(own + "?") || url.startsWith(own + "&"))) {
-            String further = url.substring(Math.min(url.length(), own.length() + 1));
+        String further = appendix(url, binder).orElse(null);
+        if (further != null) {
             Set<String> names = names(further);
-            url = append(own, further);
+            url = append(ofPool(binder), further);
             if (names.stream().noneMatch(ADDRESS.asMatchPredicate()) && !names.contains("socketFactory")) {
                 added.putAll(settings(binder));
                 added.keySet().removeAll(names(url)); // as in JDBC, the URL takes precedence
@@ -59,15 +52,31 @@ final class DatabaseUrl {
         if (!user.isEmpty()) {
             added.putAll(Map.of("user", user, "password", password));
         }
-        for (Map.Entry<String, String> each : added.entrySet()) {
-            String value = URLEncoder.encode(each.getValue(), StandardCharsets.UTF_8);
-            url = append(url, each.getKey() + "=" + value.replace("+", "%20"));
+        return append(url, added);
+    }
+
+    static void requireDriver() {
+        if (!ClassUtils.isPresent("org.postgresql.Driver", DatabaseUrl.class.getClassLoader())) {
+            throw new QuorateSettingsException(
+                    "quorate.url names a PostgreSQL database, but its driver is not on the class path",
+                    "Add the dependency org.postgresql:postgresql.");
         }
-        return url;
+    }
+
+    static String ofPool(Binder binder) {
+        return first(binder, "hikari.jdbc-url", "url").orElse("").strip();
+    }
+
+    /** Returns the further parameters of a URL that begins with the pool's. */
+    static Optional<String> appendix(String url, Binder binder) {
+        String own = ofPool(binder);
+        return !own.isEmpty() && (url.equals(own) || url.startsWith(own + "?") || url.startsWith(own + "&"))
+                ? Optional.of(url.substring(Math.min(url.length(), own.length() + 1)))
+                : Optional.empty();
     }
 
     /** Returns the properties that the application's pool passes to the driver. */
-    private static Map<String, String> settings(Binder binder) {
+    static Map<String, String> settings(Binder binder) {
         Map<String, String> all = new TreeMap<>(binder.bind(
                         "spring.datasource.hikari.data-source-properties", Bindable.mapOf(String.class, String.class))
                 .orElse(Map.of()));
@@ -76,15 +85,19 @@ final class DatabaseUrl {
                 .map(property -> property.split("=", 2))
                 .filter(pair -> pair.length == 2)
                 .forEach(pair -> all.put(pair[0].strip(), pair[1].strip()));
-        // In the URL, a name with a dash would configure the instance.
-        all.keySet().removeIf(ADDRESS.asMatchPredicate().or(name -> !name.matches("[\\w.]+")));
-        all.remove("ApplicationName"); // so that pg_stat_activity tells the store from the pool
+        keepDriverProperties(all);
         first(binder, "hikari.username", "username").ifPresent(name -> all.put("user", name));
         first(binder, "hikari.password", "password").ifPresent(secret -> all.put("password", secret));
         return all;
     }
 
-    private static Optional<String> first(Binder binder, String... names) {
+    static void keepDriverProperties(Map<String, String> all) {
+        // In the URL, a name with a dash would configure the instance.
+        all.keySet().removeIf(ADDRESS.asMatchPredicate().or(name -> !name.matches("[\\w.]+")));
+        all.remove("ApplicationName"); // so that pg_stat_activity tells the store from the pool
+    }
+
+    static Optional<String> first(Binder binder, String... names) {
         return Stream.of(names)
                 .map(name ->
                         binder.bind("spring.datasource." + name, String.class).orElse(""))
@@ -96,6 +109,15 @@ final class DatabaseUrl {
         return Stream.of(parameters.split("[?&]", -1))
                 .map(parameter -> parameter.split("=", 2)[0])
                 .collect(Collectors.toSet());
+    }
+
+    static String append(String url, Map<String, String> parameters) {
+        return append(
+                url,
+                parameters.entrySet().stream()
+                        .map(each -> each.getKey() + "=" + URLEncoder.encode(each.getValue(), StandardCharsets.UTF_8))
+                        .collect(Collectors.joining("&"))
+                        .replace("+", "%20"));
     }
 
     private static String append(String url, String parameters) {

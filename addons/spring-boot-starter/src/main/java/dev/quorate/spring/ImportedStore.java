@@ -34,6 +34,7 @@ final class ImportedStore {
     final @Nullable Metrics metrics;
     private final Map<String, String> settings;
     private final QuorateProperties properties;
+    private final @Nullable DatabaseLink link;
     private final Quorate store;
     private final List<ConfigPrefix> prefixes;
     private final ConfigEnvironment sources;
@@ -60,6 +61,7 @@ final class ImportedStore {
                     imported == null ? QuorateProperties.of(above.getEnvironment()) : imported.properties;
             if ((imported != null || beans.length == 1) && theirs.url().equals(properties.url())) {
                 metrics = imported == null ? null : imported.metrics;
+                link = imported == null ? null : imported.link;
                 bootstrap = "bootstrap".equals(above.getId()) ? imported : null;
                 // Closing a namespace leaves the parent's store open.
                 store = (imported == null ? above.getBean(beans[0], Quorate.class) : imported.store).namespace("");
@@ -69,11 +71,12 @@ final class ImportedStore {
         metrics = ClassUtils.isPresent(QuorateAutoConfiguration.MICROMETER, ImportedStore.class.getClassLoader())
                 ? Meters.create()
                 : null;
+        link = properties.link(environment);
         try {
-            store = properties.open(environment, () -> properties.ssl().bundleOf(environment), metrics);
+            store = properties.open(link, () -> properties.ssl().bundleOf(environment), metrics);
         } catch (RuntimeException e) {
             throw properties.inDatabase() && !(e instanceof QuorateSettingsException)
-                    ? QuorateSettingsException.beforeMigrations(e)
+                    ? QuorateSettingsException.ofImport(e)
                     : e;
         }
     }
@@ -169,11 +172,14 @@ final class ImportedStore {
         beans.registerSingleton(BEAN, this);
         beans.registerSingleton("quorateConfigFollower", follower);
         beans.registerDisposableBean(BEAN, this::close);
+        if (link != null) {
+            link.followAfterRefresh(context);
+        }
     }
 
-    /** Returns the store, if the properties still describe it. */
-    Quorate store(ConfigurableEnvironment environment) {
-        QuorateProperties.written(environment).forEach((name, value) -> {
+    /** Returns the store, if the properties and the data source still describe it. */
+    Quorate store(ConfigurableApplicationContext context) {
+        QuorateProperties.written(context.getEnvironment()).forEach((name, value) -> {
             if (!value.equals(settings.get(name))) {
                 throw new QuorateSettingsException(
                         name + " was set after the store had been opened for spring.config.import",
@@ -181,6 +187,9 @@ final class ImportedStore {
                                 + " only if none of these has quorate.url.");
             }
         });
+        if (link != null) {
+            link.follow(context, false);
+        }
         return store;
     }
 

@@ -16,6 +16,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
@@ -64,20 +65,26 @@ public final class QuorateAutoConfiguration {
     @Bean(destroyMethod = "")
     Quorate quorate(
             Closer closer,
-            ConfigurableEnvironment environment,
+            ConfigurableApplicationContext context,
             ObjectProvider<ImportedStore> imports,
             ObjectProvider<SslBundles> bundles,
             @Qualifier("quorateMetrics") ObjectProvider<Metrics> metrics) {
+        ConfigurableEnvironment environment = context.getEnvironment();
         ImportedStore imported = imports.getIfAvailable();
         if (imported != null) {
-            return imported.store(environment);
+            return imported.store(context);
         } else if (ConfigLocations.in(environment).stream().anyMatch(place -> !place.optional)) {
             throw new QuorateSettingsException(
                     "Only a SpringApplication can import from Quorate", "In a test, use @SpringBootTest.");
         }
         QuorateProperties properties = QuorateProperties.of(environment);
+        DatabaseLink link = properties.link(environment);
+        if (link != null) {
+            link.follow(context, false);
+            link.followAfterRefresh(context);
+        }
         Quorate store = properties.open(
-                environment,
+                link,
                 () -> bundles.getIfAvailable(DefaultSslBundleRegistry::new)
                         .getBundle(properties.ssl().bundle()),
                 metrics.getIfAvailable());

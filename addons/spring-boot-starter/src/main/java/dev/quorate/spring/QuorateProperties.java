@@ -88,10 +88,19 @@ record QuorateProperties(
         return all;
     }
 
+    /** Returns null unless the store is in a database. */
+    @Nullable
+    DatabaseLink link(Environment environment) {
+        if (hasScheme(DataSourceLink.SCHEME)) {
+            return new DataSourceLink(this, Binder.get(environment));
+        }
+        return inDatabase() ? new UrlLink(this, environment) : null;
+    }
+
     /** Opens the store. Only an embedded one reports to the metrics. */
-    Quorate open(Environment environment, Supplier<SslBundle> bundle, @Nullable Metrics metrics) {
+    Quorate open(@Nullable DatabaseLink link, Supplier<SslBundle> bundle, @Nullable Metrics metrics) {
         try {
-            QuorateBuilder builder = builder(environment, bundle);
+            QuorateBuilder builder = builder(link, bundle);
             if (embedded() && metrics != null) {
                 builder.metrics(metrics);
             }
@@ -119,7 +128,7 @@ record QuorateProperties(
     }
 
     /** Throws {@link IllegalArgumentException} if the properties do not fit together. */
-    private QuorateBuilder builder(Environment environment, Supplier<SslBundle> bundle) {
+    private QuorateBuilder builder(@Nullable DatabaseLink link, Supplier<SslBundle> bundle) {
         if (url.isBlank()) {
             throw new IllegalArgumentException("quorate.url is not set");
         } else if (lacksUrl()) {
@@ -128,8 +137,9 @@ record QuorateProperties(
         } else if (user.isEmpty() != password.isEmpty()) {
             throw new IllegalArgumentException("quorate.user and quorate.password must be set together");
         }
-        QuorateBuilder builder =
-                Quorate.builder(inDatabase() ? DatabaseUrl.complete(url, user, password, environment) : url);
+        QuorateBuilder builder = link == null
+                ? Quorate.builder(url)
+                : Quorate.builder(link.url()).currentUrl(link::url);
         if (!user.isEmpty() && !inDatabase()) {
             builder.user(user, password);
         }

@@ -3,8 +3,10 @@ package dev.quorate.spring;
 
 import dev.quorate.NamedLocks;
 import dev.quorate.Quorate;
+import dev.quorate.Subscription;
 import java.time.Duration;
 import org.apiguardian.api.API;
+import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
@@ -26,6 +28,12 @@ public final class QuorateServicesAutoConfiguration {
             "${management.health.quorate.enabled:${management.health.defaults.enabled:true}}";
 
     QuorateServicesAutoConfiguration() {}
+
+    /** An election, a watch or a registration works in the background, so no other bean asks for it. */
+    @Bean
+    static LazyInitializationExcludeFilter quorateEagerSubscriptions() {
+        return LazyInitializationExcludeFilter.forBeanTypes(Subscription.class);
+    }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.integration.support.locks.LockRegistry")

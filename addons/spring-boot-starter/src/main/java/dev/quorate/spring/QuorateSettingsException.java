@@ -10,7 +10,7 @@ final class QuorateSettingsException extends RuntimeException {
             Correct the properties quorate.*. The property quorate.url has no default, and is one of:
 
                 https://a:2379,https://b:2379   a cluster of Quorate or etcd
-                ${spring.datasource.url}        a store in the application's PostgreSQL database
+                datasource:                     a store in the application's PostgreSQL database
                 file:data                       a member in this process, with a data directory
                 mem:                            a member in memory, which no other process shares; for tests
 
@@ -28,11 +28,16 @@ final class QuorateSettingsException extends RuntimeException {
         this.action = action;
     }
 
-    static QuorateSettingsException beforeMigrations(RuntimeException cause) {
+    static QuorateSettingsException ofImport(RuntimeException cause) {
+        // The remedy is our own text, whereas the server may translate its message.
+        boolean lacksPrivilege = String.valueOf(cause.getMessage()).contains("grant the role");
         QuorateSettingsException failure = new QuorateSettingsException(
                 "Cannot open Quorate for spring.config.import: " + cause.getMessage(),
-                "An import opens the store before Flyway and Liquibase run. If a migration creates the store's schema"
-                        + " or grants access to it, start the application once without the import.");
+                lacksPrivilege
+                        ? "An import opens the store before Flyway and Liquibase run. If a migration creates the store's schema"
+                                + " or grants access to it, start the application once without the import."
+                        : "Correct that cause. An import opens the store before any bean exists, so it connects with the"
+                                + " properties quorate.* and spring.datasource.*.");
         failure.initCause(cause);
         return failure;
     }

@@ -74,7 +74,7 @@ class DatabaseUrlTest {
     void namesAMissingPropertyAndNoticesALaterValue() {
         MockEnvironment bare = new MockEnvironment().withProperty("quorate.url", "${spring.datasource.url}?password=p");
         QuorateProperties properties = QuorateProperties.of(bare);
-        assertThatThrownBy(() -> properties.open(bare, () -> properties.ssl().bundleOf(bare), null))
+        assertThatThrownBy(() -> properties.open(null, () -> properties.ssl().bundleOf(bare), null))
                 .hasMessageEndingWith("quorate.url refers to spring.datasource.url, which is not set");
         assertThat(QuorateProperties.written(bare))
                 .isNotEqualTo(QuorateProperties.written(bare.withProperty("spring.datasource.url", OWN)));

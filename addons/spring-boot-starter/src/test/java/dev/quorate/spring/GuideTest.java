@@ -25,7 +25,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 /** Runs the examples of the guide that the example application does not have. */
 class GuideTest {
-    @ImportAutoConfiguration(QuorateAutoConfiguration.class)
+    @ImportAutoConfiguration({QuorateAutoConfiguration.class, QuorateServicesAutoConfiguration.class})
     static final class Shop {
         private final BlockingQueue<String> done = new LinkedBlockingQueue<>();
         private final Clock clock = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
@@ -72,6 +72,19 @@ class GuideTest {
             } finally {
                 done.add("interrupted");
             }
+        }
+    }
+
+    @Test
+    void leadsWithLazyInitialization() throws InterruptedException {
+        try (ConfigurableApplicationContext context = SpringApplication.run(
+                Shop.class,
+                "--spring.main.banner-mode=off",
+                "--quorate.url=mem:",
+                "--quorate.ttl=10m",
+                "--spring.main.lazy-initialization=true")) {
+            assertThat(context.getBeanFactory().getSingletonNames()).contains("coordinator");
+            assertThat(context.getBean(Shop.class).done.take()).isEqualTo("leads true");
         }
     }
 

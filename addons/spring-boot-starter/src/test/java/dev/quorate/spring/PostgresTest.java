@@ -4,6 +4,7 @@ package dev.quorate.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.quorate.Quorate;
 import dev.quorate.log.postgres.TestPostgres;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.Lock;
 import javax.sql.DataSource;
@@ -23,10 +25,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.flyway.FlywayAutoConfiguration;
 import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
+import org.springframework.boot.autoconfigure.jdbc.DataSourceProperties;
 import org.springframework.boot.autoconfigure.jdbc.DataSourceTransactionManagerAutoConfiguration;
+import org.springframework.boot.autoconfigure.jdbc.JdbcConnectionDetails;
 import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -35,6 +41,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -46,6 +53,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @ExtendWith(OutputCaptureExtension.class)
 class PostgresTest {
     private static final String IMPORT = "--spring.config.import=optional:quorate:shop";
+    private static final String OWNER = "SELECT nspowner::regrole FROM pg_namespace WHERE nspname = 'quorate'";
     private static final String CONNECTIONS =
             " FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'quorate'";
 
@@ -86,7 +94,11 @@ class PostgresTest {
     }
 
     private ConfigurableApplicationContext start(String... arguments) {
-        return new SpringApplicationBuilder(Shop.class)
+        return application(Shop.class).run(arguments);
+    }
+
+    private SpringApplicationBuilder application(Class<?>... sources) {
+        return new SpringApplicationBuilder(sources)
                 .properties(
                         "spring.main.banner-mode=off",
                         "spring.datasource.url=jdbc:postgresql://127.0.0.1:" + database.port() + "/" + database.name(),
@@ -97,11 +109,10 @@ class PostgresTest {
                         "spring.flyway.user=" + database.user(),
                         "spring.flyway.password=" + TestPostgres.PASSWORD,
                         "spring.flyway.locations=filesystem:" + migrations,
-                        "quorate.url=${spring.datasource.url}",
+                        "quorate.url=datasource:",
                         "quorate.time-limit=2m",
                         "quorate.ttl=1h",
-                        "quorate.shedlock.enabled=true")
-                .run(arguments);
+                        "quorate.shedlock.enabled=true");
     }
 
     private void addTheShippedFiles() throws IOException {
@@ -128,7 +139,7 @@ class PostgresTest {
 
     @AfterEach
     void leavesNoConnectionAndLogsNoPassword(CapturedOutput output) {
-        database.await("SELECT count(*) = 0" + CONNECTIONS);
+        database.as("postgres").await("SELECT count(*) = 0" + CONNECTIONS);
         assertThat(output.getAll()).doesNotContain(TestPostgres.PASSWORD);
     }
 
@@ -203,6 +214,91 @@ class PostgresTest {
         }
     }
 
+    @ImportAutoConfiguration({QuorateAutoConfiguration.class, DataSourceAutoConfiguration.class})
+    static class Plain {}
+
+    /** The bean that a service connection and Docker Compose define. */
+    private record Details(String getJdbcUrl, String getUsername, String getPassword)
+            implements JdbcConnectionDetails {}
+
+    private SpringApplicationBuilder connectedTo(TestPostgres.Database other, String parameters) {
+        String url = "jdbc:postgresql://127.0.0.1:" + other.port() + "/" + other.name() + parameters;
+        return application(Plain.class)
+                .initializers(context -> context.getBeanFactory()
+                        .registerSingleton("details", new Details(url, other.user(), TestPostgres.PASSWORD)));
+    }
+
+    @Test
+    void followsAServiceConnectionWithoutStartingThePool() {
+        TestPostgres.Database container = TestPostgres.shared().createDatabase();
+        try (ConfigurableApplicationContext context = connectedTo(container, "").run()) {
+            assertThat(context.getBean(HikariDataSource.class).isRunning()).isFalse();
+        }
+        assertThat(container.sql(OWNER)).isEqualTo(container.user());
+        assertThat(database.sql(OWNER)).isEmpty();
+        for (String lazy : List.of("false", "true")) {
+            assertThatThrownBy(() -> connectedTo(container, "")
+                            .run(IMPORT, "--spring.main.lazy-initialization=" + lazy)
+                            .close())
+                    .hasStackTraceContaining("differs in the server or database");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"datasource:", "${spring.datasource.url}"})
+    void requiresTlsIfTheBeanDoes(String url) {
+        assertThatThrownBy(() -> connectedTo(database, "?sslmode=require")
+                        .run("--quorate.url=" + url)
+                        .close())
+                .hasStackTraceContaining("does not support SSL");
+        assertThat(database.sql(OWNER)).isEmpty();
+    }
+
+    @Test
+    void createsTheSchemaAsTheRoleOfThePool() {
+        String login = TestPostgres.shared().createRole();
+        database.as("postgres").sql("GRANT " + database.user() + " TO " + login);
+        connectedTo(database.as(login), "")
+                .run("--spring.datasource.hikari.connection-init-sql=SET ROLE " + database.user())
+                .close();
+        assertThat(database.sql(OWNER)).isEqualTo(database.user());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--quorate.url=datasource:", "--quorate.url=${spring.datasource.url}", IMPORT})
+    void reconnectsWithARotatedPassword(String argument) {
+        try (ConfigurableApplicationContext context = application(Plain.class).run(argument)) {
+            survivesARotation(context);
+        }
+    }
+
+    static class PoolFromStore {
+        @Bean
+        HikariDataSource pool(Quorate store, DataSourceProperties properties) {
+            assertThat(store.get("pool/size")).isEmpty();
+            return properties
+                    .initializeDataSourceBuilder()
+                    .type(HikariDataSource.class)
+                    .build();
+        }
+    }
+
+    @Test
+    void aUrlAlsoFollowsAPoolThatDependsOnTheStore() {
+        try (ConfigurableApplicationContext context =
+                application(PoolFromStore.class, Plain.class).run("--quorate.url=${spring.datasource.url}")) {
+            survivesARotation(context);
+        }
+    }
+
+    private void survivesARotation(ConfigurableApplicationContext context) {
+        String password = TestPostgres.PASSWORD + "2";
+        database.sql("ALTER ROLE CURRENT_USER PASSWORD '" + password + "'");
+        context.getBean(HikariDataSource.class).setPassword(password);
+        database.as("postgres").sql("SELECT count(pg_terminate_backend(pid, 60000))" + CONNECTIONS);
+        assertThat(context.getBean(Quorate.class).get("order")).isEmpty();
+    }
+
     @Test
     void passesAnyPasswordAndTheDriverProperties(CapturedOutput output) {
         String role = TestPostgres.shared().createRole();
@@ -210,8 +306,8 @@ class PostgresTest {
         database.as("postgres")
                 .sql("ALTER ROLE " + role + " PASSWORD '" + password + "'; GRANT " + database.user() + " TO " + role);
         String user = "--spring.datasource.username=" + role;
-        assertThatThrownBy(() -> start(user).close()).hasStackTraceContaining("password authentication failed");
-        assertThat(output.getAll()).contains("password authentication failed");
+        assertThatThrownBy(() -> start(user, IMPORT).close()).hasStackTraceContaining("password authentication failed");
+        assertThat(output.getAll()).contains("password authentication failed").doesNotContain("before Flyway");
         start(
                         user,
                         "--spring.datasource.password=" + password,

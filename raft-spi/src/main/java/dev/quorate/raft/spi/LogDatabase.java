@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.raft.spi;
 
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +21,16 @@ public interface LogDatabase {
         /**
          * Checks the settings, without contacting the database.
          *
+         * @param url is called now, and for each connection
          * @param passwordFile the path of a file that is read for each connection
          * @param notifies whether instances wake each other; otherwise they only poll
          * @throws IllegalArgumentException if a setting is invalid; the message contains no password
          */
-        LogDatabase of(String url, @Nullable String passwordFile, String schema, boolean notifies);
+        LogDatabase of(Supplier<String> url, @Nullable String passwordFile, String schema, boolean notifies);
+
+        /** Checks settings whose URL never changes. */
+        default LogDatabase of(String url, @Nullable String passwordFile, String schema, boolean notifies) {
+            return of(() -> url, passwordFile, schema, notifies);
+        }
     }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,11 @@ public final class DatabaseFlags {
 
     /** Adds the {@link LogDatabase} of these settings, if they name one. Does not contact it. */
     public Adapters addTo(Adapters adapters) {
+        return addTo(adapters, null);
+    }
+
+    /** Like {@link #addTo(Adapters)}, with a URL that may change between connections. */
+    public Adapters addTo(Adapters adapters, @Nullable Supplier<String> currentUrl) {
         if (!isGiven()) {
             return adapters;
         }
@@ -109,7 +115,11 @@ public final class DatabaseFlags {
         try {
             return adapters.with(
                     LogDatabase.class,
-                    provider.of(url.strip(), passwordFile.isEmpty() ? null : passwordFile, schema, notifies));
+                    provider.of(
+                            currentUrl == null ? url::strip : currentUrl,
+                            passwordFile.isEmpty() ? null : passwordFile,
+                            schema,
+                            notifies));
         } catch (IllegalArgumentException e) {
             throw new InvalidSettingException(FailureText.of(e));
         }

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spring;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+
+/** Derives the store's database URL from the application's data source. It takes no connection from that pool. */
+interface DatabaseLink {
+    /** Returns the URL of the next connection, which may contain a password. Called on the store's threads too. */
+    String url();
+
+    /**
+     * Begins to follow the data source bean, unless it does already.
+     *
+     * @param refreshed whether the context is complete; otherwise the store's bean is being created
+     */
+    void follow(BeanFactory beans, boolean refreshed);
+
+    /** Covers a store whose bean is never created, and a data source that depends on the store. */
+    default void followAfterRefresh(ConfigurableApplicationContext context) {
+        context.addApplicationListener((ApplicationListener<?>) event -> {
+            if (event instanceof ContextRefreshedEvent && context.equals(event.getSource())) {
+                follow(context, true);
+            }
+        });
+    }
+}

@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spring;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/**
+ * A database URL in {@code quorate.url}, which alone decides the database and the schema. A pool of the same database
+ * supplies the TLS settings and credentials that the store has not set itself.
+ */
+final class UrlLink implements DatabaseLink {
+    private final String url;
+    private final JdbcSettings initial;
+    private final JdbcSettings own; // without the parameters of spring.datasource.url
+    private volatile boolean followsLogin;
+    private volatile @Nullable DataSource bean;
+
+    UrlLink(QuorateProperties properties, Environment environment) {
+        String written = properties.url().strip();
+        url = DatabaseUrl.complete(written, properties.user(), properties.password(), environment);
+        initial = new JdbcSettings(url, Map.of());
+        own = new JdbcSettings(
+                DatabaseUrl.appendix(written, Binder.get(environment))
+                        .map(further -> "?" + further)
+                        .orElse(written),
+                Map.of());
+        followsLogin = properties.user().isEmpty()
+                && !own.address.contains("@")
+                && Stream.of("user", "password", "database-password-file", "config-file")
+                        .noneMatch(own.parameters::containsKey);
+    }
+
+    @Override
+    public void follow(BeanFactory beans, boolean refreshed) {
+        try {
+            if (bean == null) {
+                beans.getBeanProvider(DataSource.class).ifAvailable(this::follow);
+            }
+        } catch (RuntimeException e) { // several beans, or one that needs the store first
+            if (refreshed) {
+                warn("follows no DataSource bean: " + e.getMessage());
+            }
+        }
+    }
+
+    private void follow(DataSource found) {
+        JdbcSettings pool = Pools.read(found);
+        String user = initial.get("user");
+        if (!user.isEmpty() && !user.equals(pool.get("user"))) {
+            followsLogin = false; // the pool's user may have no access to an existing store
+        }
+        bean = found;
+        if (!pool.obstacles.isEmpty()) {
+            warn("may connect differently from the DataSource bean: " + String.join("; ", pool.obstacles));
+            return;
+        }
+        List<String> differences = new ArrayList<>(new JdbcSettings(url(), Map.of()).differences(pool));
+        if (pool.selectsSchema && own.get("database-schema").isEmpty()) {
+            differences.add("the schema (without database-schema, all applications in a database share one store)");
+        }
+        if (!differences.isEmpty()) {
+            warn("differs from the DataSource bean in " + String.join(", ", differences));
+        }
+    }
+
+    private static void warn(String problem) {
+        LogFactory.getLog(UrlLink.class)
+                .warn("The store of quorate.url " + problem + ". If that is not intended, correct quorate.url. With"
+                        + " datasource: it follows the bean, but stored keys stay in their database and schema");
+    }
+
+    @Override
+    public String url() {
+        DataSource source = bean;
+        JdbcSettings pool = source == null ? null : Pools.read(source);
+        if (pool == null || !pool.hasDatabaseOf(initial)) {
+            return url;
+        }
+        boolean followsTls = own.parameters.containsKey("sslmode")
+                ? pool.strength() == initial.strength()
+                : pool.strength() >= initial.strength();
+        Map<String, String> taken = new TreeMap<>();
+        pool.parameters.forEach((name, value) -> {
+            boolean follows = JdbcSettings.TLS.matcher(name).matches()
+                    ? followsTls && !own.parameters.containsKey(name) && !mayWeaken(name, value)
+                    : followsLogin && name.matches("user|password");
+            if (follows && !value.equals(initial.get(name))) {
+                taken.put(name, value);
+            }
+        });
+        return DatabaseUrl.append(url, taken); // the last value of a parameter counts
+    }
+
+    private boolean mayWeaken(String name, String value) {
+        return switch (name) {
+            case "channelBinding", "gssEncMode" -> !value.equals("require");
+            case "sslfactory", "sslfactoryarg", "sslhostnameverifier" ->
+                initial.get("sslmode").matches("(?i)verify.*")
+                        || Stream.of("sslrootcert", "sslfactory").anyMatch(initial.parameters::containsKey);
+            default -> false;
+        };
+    }
+}
