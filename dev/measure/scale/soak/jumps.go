@@ -28,7 +28,7 @@ func (c *checker) restarts() {
 	if len(c.succeeded("database")) == 0 {
 		return
 	}
-	restarts := c.succeeded("database crash", "switchover", "synchronous failover")
+	restarts := c.succeeded("database crash", "switchover", "synchronous failover", "moved address")
 	last, crossed, causes := map[string]record{}, map[*record]bool{}, map[string]int{}
 	for _, r := range c.succeeded("event", "compacted") {
 		previous := last[r.Client]

@@ -153,6 +153,11 @@ public final class TestPostgres implements AutoCloseable {
         return create("QUORATE_TEST_POSTGRES_OLDEST", settings);
     }
 
+    /** Starts a server that has pg_repack, from {@code dev/install-postgres --repack}. CI has none. */
+    public static TestPostgres withRepack(String... settings) {
+        return create("QUORATE_TEST_POSTGRES_REPACK", settings);
+    }
+
     private static Path folderOf(String variable) {
         String value = System.getenv().getOrDefault(variable, "");
         Assumptions.assumeFalse(value.isEmpty(), variable + " is not set; run: eval \"$(dev/install-postgres)\"");
@@ -298,6 +303,29 @@ public final class TestPostgres implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of(options));
         arguments.addAll(List.of("--no-owner", "--exit-on-error", "-d", target.url(), dump.toString()));
         run("pg_restore", arguments.toArray(String[]::new));
+    }
+
+    /** Runs pg_repack on the tables of a schema. */
+    public void repack(Database database, String schema) {
+        run(
+                "/usr/bin/env",
+                "PGPASSWORD=" + PASSWORD,
+                programs.resolve("pg_repack").toString(),
+                "--host=127.0.0.1",
+                "--port=" + database.port(),
+                "--username=" + database.user(),
+                "--schema=" + schema,
+                database.name());
+    }
+
+    /** Changes the password of a database's role, also in the PgBouncer that it is behind. */
+    public void changePassword(Database database, String password) throws IOException {
+        admin().sql("ALTER ROLE " + database.user() + " PASSWORD '" + password + "'");
+        if (database.port() != port) {
+            String name = "pooler-" + database.port();
+            Files.writeString(folder.resolve(name + ".users"), "\"" + database.user() + "\" \"" + password + "\"\n");
+            run("/bin/sh", "-c", "kill -HUP $(cat " + name + ".pid)");
+        }
     }
 
     /** Runs a script with psql. */

@@ -161,6 +161,7 @@ final class Cluster implements AutoCloseable {
         String storage = "--storage=" + scenario.engineOf(member.number);
         if (databases != null) {
             flags.add("--database-url=" + databases.url(member));
+            flags.add("--database-password-file=" + databases.passwordFile());
             flags.addAll(List.of(storage, "--database-notify=" + scenario.notifies));
             if (scenario.engine.equals("mixed")) { // the default of an instance with a disk does not fit a heap
                 flags.add("--quota-backend-bytes=" + (32 << 20));

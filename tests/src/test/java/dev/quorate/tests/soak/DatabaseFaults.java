@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to the database, one fault after the other. Four rounds have each kind of fault. */
+/** What happens to the database, one fault after the other. Four rounds have each kind of fault and task. */
 final class DatabaseFaults {
     /** The time whose writes may be lost. It ends with the {@link #ROLLBACK}, in which the database goes back. */
     static final String LOSS = "loss";
+
+    static final String ROUND = "end of a round";
 
     private static final String ROLLBACK = "rollback";
 
@@ -27,6 +29,8 @@ final class DatabaseFaults {
     private final Fault synchronous = new Fault("synchronous failover", this::failOverSynchronously);
     private final Fault lossy = new Fault("lossy failover", () -> failOverWithLoss(this::failOver));
     private final Fault disaster = new Fault("disaster", () -> failOverWithLoss(this::failOverWithoutWitness));
+    private final Fault repack;
+    private final List<Fault> tasks;
     private final List<Fault> dueOutages = new ArrayList<>();
     private final List<Fault> dueFailovers = new ArrayList<>();
 
@@ -38,6 +42,7 @@ final class DatabaseFaults {
     private @Nullable Connection foreign; // ends with its server at the latest
     private double foreignFrom;
     private int rounds;
+    private boolean taskIsDue;
     private boolean unsettled; // an instance may still have to witness a loss
 
     DatabaseFaults(Cluster cluster, History history, JavaClients clients) {
@@ -46,30 +51,55 @@ final class DatabaseFaults {
         this.clients = clients;
         databases = cluster.databases().orElseThrow();
         random = cluster.scenario.random("database");
+        Administrator administrator =
+                new Administrator(cluster, databases, history, cluster.scenario.random("administrator"));
+        repack = new Fault("pg_repack", administrator::repack);
+        tasks = List.of(
+                new Fault("password rotation", administrator::rotatePassword),
+                new Fault("corrupt page", administrator::corruptPage),
+                new Fault("moved address", administrator::moveAddress),
+                new Fault("altered part", administrator::alterPart));
         history.note("database", 0);
         if (cluster.scenario.autoCompaction) {
             history.note("retention", 0);
         }
     }
 
-    void round() throws IOException, InterruptedException {
+    /** Runs the faults of a round, or the task that completes it. Each can thus meet the beginning of a storm. */
+    void step() throws IOException, InterruptedException {
         try {
-            strike();
-            if (unsettled) {
-                cluster.voters.forEach(member -> cluster.revision(List.of(member)));
-                history.note("settled", cluster.revision(cluster.voters));
-                unsettled = false;
-            }
-            if (rounds++ % 2 == 0) {
-                toggleForeignTransaction();
+            if (taskIsDue) { // consecutive seeds begin with different tasks
+                strike(List.of(tasks.get(Math.floorMod(cluster.scenario.seed + rounds, tasks.size()))));
+            } else {
+                beginRound();
             }
         } catch (SQLException e) {
             throw new IOException(e);
         }
+        taskIsDue = cluster.scenario.administered && !taskIsDue;
+        if (!taskIsDue) {
+            rounds++;
+            history.mark(ROUND, history.seconds());
+        }
     }
 
-    private void strike() throws IOException, InterruptedException, SQLException {
-        for (Fault fault : draw()) {
+    private void beginRound() throws IOException, InterruptedException, SQLException {
+        strike(draw());
+        if (unsettled) {
+            cluster.voters.forEach(member -> cluster.revision(List.of(member)));
+            history.note("settled", cluster.revision(cluster.voters));
+            unsettled = false;
+        }
+        if (cluster.scenario.repack && foreign == null) { // pg_repack waits for the end of all older transactions
+            strike(List.of(repack));
+        }
+        if (rounds % 2 == 0) {
+            toggleForeignTransaction();
+        }
+    }
+
+    private void strike(List<Fault> faults) throws IOException, InterruptedException, SQLException {
+        for (Fault fault : faults) {
             cluster.revision(cluster.voters); // so that the fault meets a store at work
             double from = history.seconds();
             history.say(fault.name());
@@ -89,7 +119,7 @@ final class DatabaseFaults {
                     new Fault("database crash", this::crash),
                     new Fault("backend kill", this::killBackend),
                     new Fault("restore", this::restore)));
-            dueFailovers.addAll(List.of(new Fault("switchover", this::switchOver), synchronous, lossy, disaster));
+            dueFailovers.addAll(List.of(new Fault("switchover", databases::switchOver), synchronous, lossy, disaster));
         }
         return switch (cluster.scenario.databaseFaults) {
             case "all" ->
@@ -97,6 +127,7 @@ final class DatabaseFaults {
                         dueOutages.remove(random.nextInt(dueOutages.size())),
                         dueFailovers.remove(random.nextInt(dueFailovers.size())));
             case "failovers" -> List.of(synchronous, lossy);
+            case "tasks" -> List.of();
             case "disaster" -> List.of(disaster);
             default -> List.of(pause); // in an ageing run, a restart would hide leaked connections, and a restore bloat
         };
@@ -138,25 +169,9 @@ final class DatabaseFaults {
         admin.await("SELECT pid <> " + pid + writer);
     }
 
-    /** A restart shows rows that the standby may lack. The guarantees hold again once it has them. */
-    private void awaitStandby() {
-        databases
-                .primary()
-                .admin()
-                .await("SELECT bool_or(state = 'streaming' AND sync_state = 'sync') FROM pg_stat_replication");
-        databases.standby().catchUpWith(databases.primary());
-    }
-
-    private void switchOver() {
-        awaitStandby();
-        databases.primary().stop();
-        databases.promote();
-        databases.addStandby();
-    }
-
     /** The standby fails first, so the primary has rows that it must not acknowledge. */
     private void failOverSynchronously() {
-        awaitStandby();
+        databases.awaitStandby();
         databases.standby().crash();
         Conditions.pause(upTo(2000));
         failOver();
@@ -181,7 +196,7 @@ final class DatabaseFaults {
     }
 
     private void failOverWithLoss(Soak.Action failover) throws IOException, InterruptedException {
-        awaitStandby();
+        databases.awaitStandby();
         double from = history.seconds();
         databases.standby().crash();
         databases.primary().set("synchronous_standby_names", "");

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -31,7 +32,9 @@ final class Databases implements AutoCloseable {
     Databases(Scenario scenario, Path work) throws IOException {
         this.work = work;
         pooler = scenario.pooler;
-        primary = TestPostgres.newest("autovacuum_naptime = 10s");
+        String setting = "autovacuum_naptime = 10s";
+        primary = scenario.repack ? TestPostgres.withRepack(setting) : TestPostgres.newest(setting);
+        writePasswordFile(TestPostgres.PASSWORD);
         database = primary.createDatabase();
         port = entranceOf(primary);
         for (int i = 0; i < scenario.members; i++) {
@@ -48,7 +51,23 @@ final class Databases implements AutoCloseable {
     }
 
     String url(Instance member) {
-        return database.at(relay(member).port()).url();
+        return database.at(relay(member).port()).url().replace(":" + TestPostgres.PASSWORD, "");
+    }
+
+    Path passwordFile() {
+        return work.resolve("password");
+    }
+
+    void writePasswordFile(String password) throws IOException {
+        Files.move(
+                Files.writeString(work.resolve("password.new"), password),
+                passwordFile(),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Returns the instances' database where the relays lead. */
+    Database entrance() {
+        return database.at(port);
     }
 
     /** Returns the instances' database on the primary, without a relay or a pooler. */
@@ -72,14 +91,36 @@ final class Databases implements AutoCloseable {
         standby = primary.standby(true);
     }
 
+    /** A restart shows rows that the standby may lack. The guarantees hold again once it has them. */
+    void awaitStandby() {
+        primary.admin().await("SELECT bool_or(state = 'streaming' AND sync_state = 'sync') FROM pg_stat_replication");
+        standby().catchUpWith(primary);
+    }
+
+    void switchOver() {
+        awaitStandby();
+        primary.stop();
+        promote();
+        addStandby();
+    }
+
     /** Replaces the stopped primary. The instances are led to the standby before its promotion. */
     void promote() {
+        leadToStandby();
+        replacePrimary();
+        primary.promote();
+    }
+
+    /** Leads new connections to the standby, and leaves the open ones alone. */
+    void leadToStandby() {
+        port = entranceOf(standby());
+    }
+
+    void replacePrimary() {
         TestPostgres former = primary;
         primary = standby();
         standby = null;
         discard(former);
-        port = entranceOf(primary);
-        primary.promote();
         failovers++;
     }
 

@@ -21,8 +21,14 @@ final class Scenario {
     final boolean pooler;
     final boolean notifies;
 
-    /** {@code all}, or for a short run only two {@code failovers} or only the {@code disaster}. */
+    /** {@code all}, or for a short run only two {@code failovers}, the {@code disaster} or the {@code tasks}. */
     final String databaseFaults;
+
+    /** Whether the run has the tasks of the database's administrator. */
+    final boolean administered;
+
+    /** Whether these include pg_repack. The servers are then of the version that has this extension. */
+    final boolean repack;
 
     /** The factor of the clients' pauses. The database servers need their share of the CPU. */
     final int pace;
@@ -79,7 +85,9 @@ final class Scenario {
         electionMillis = postgres ? 0 : Integer.parseInt(draw("election-timeout", "500 1000"));
         pooler = postgres && flag("pgbouncer", "true false");
         notifies = postgres && flag("notify", "true true false");
-        databaseFaults = postgres && !ageing ? choose("database-faults", "all failovers disaster", "all") : "";
+        databaseFaults = postgres && !ageing ? choose("database-faults", "all failovers disaster tasks", "all") : "";
+        administered = List.of("all", "tasks").contains(databaseFaults);
+        repack = administered && flag("repack", "true false");
         if (!given.isEmpty()) {
             throw new IllegalArgumentException("unknown settings " + given.keySet() + "; a valid list is: " + text);
         }

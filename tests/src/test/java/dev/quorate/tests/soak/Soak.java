@@ -38,7 +38,7 @@ final class Soak {
     static final Path TOP = Path.of("..").toAbsolutePath().normalize();
 
     private static final Duration STORM = Duration.ofSeconds(20);
-    private static final Duration TIME_PER_FAILOVER = Duration.ofSeconds(75);
+    private static final Duration TIME_PER_ROUND = Duration.ofSeconds(75);
     private static final Duration CHECK_LIMIT = Duration.ofMinutes(20);
 
     interface Action {
@@ -131,7 +131,7 @@ final class Soak {
             repeat(() -> true, () -> duration.dividedBy(100).plusSeconds(2), resources::sample);
             Storm storm = new Storm(cluster, history, javaClients);
             CalmChecks checks = new CalmChecks(cluster, history);
-            while ((System.nanoTime() < end || lacksFailovers(cluster)) && violations.isEmpty()) {
+            while ((System.nanoTime() < end || lacksRounds(history)) && violations.isEmpty()) {
                 storm.run();
                 if (violations.isEmpty()) {
                     double from = history.seconds();
@@ -167,9 +167,12 @@ final class Soak {
     }
 
     /** A slow machine takes longer instead of leaving faults out. */
-    private boolean lacksFailovers(Cluster cluster) {
-        long due = scenario.ageing ? 0 : Math.max(1, duration.dividedBy(TIME_PER_FAILOVER));
-        return cluster.databases().filter(servers -> servers.failovers() < due).isPresent();
+    private boolean lacksRounds(History history) {
+        long due = scenario.ageing || !scenario.postgres ? 0 : Math.max(1, duration.dividedBy(TIME_PER_ROUND));
+        return history.marks().stream()
+                        .filter(mark -> mark.name().equals(DatabaseFaults.ROUND))
+                        .count()
+                < due;
     }
 
     private Process startGoClients(Cluster cluster, History history) throws IOException {
@@ -214,7 +217,7 @@ final class Soak {
             if (scenario.postgres) {
                 add("partitions", 20_000, network::databasePartition);
                 add("processes", 20_000, processes::strikeProcess);
-                add("rounds", scenario.ageing ? 30_000 : 4_000, new DatabaseFaults(cluster, history, clients)::round);
+                add("rounds", scenario.ageing ? 30_000 : 4_000, new DatabaseFaults(cluster, history, clients)::step);
             } else {
                 add("partitions", 10_000, network::partition);
                 add("processes", 10_000, processes::strikeProcess);
