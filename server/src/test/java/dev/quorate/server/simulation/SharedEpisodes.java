@@ -53,6 +53,10 @@ final class SharedEpisodes extends SharedScript {
         DAMAGED_TABLES,
         DAMAGED_ROW,
         DAMAGED_SNAPSHOT,
+        UNNOTICED_DAMAGE,
+        DAMAGE_BEFORE_A_TRUNCATION,
+        DAMAGE_AHEAD_OF_AN_INSTANCE,
+        SMALLER_HEAP,
         WRONG_WRITE,
         SIMPLE_TOKENS,
         JWTS,
@@ -91,6 +95,7 @@ final class SharedEpisodes extends SharedScript {
     private final SharedRestarts restarts = new SharedRestarts(world);
     private final SharedRestores restores = new SharedRestores(world);
     private final SharedStalls stalls = new SharedStalls(world);
+    private final SharedDamage damage = new SharedDamage(world);
     private final SharedLogins logins = new SharedLogins(world);
 
     SharedEpisodes(long seed) {
@@ -147,7 +152,11 @@ final class SharedEpisodes extends SharedScript {
             case CLONE -> runClone();
             case DAMAGED_TABLES -> damageTables();
             case DAMAGED_ROW -> damageRow();
-            case DAMAGED_SNAPSHOT -> damageSnapshot();
+            case DAMAGED_SNAPSHOT -> damage.beforeStartup();
+            case UNNOTICED_DAMAGE -> damage.underRunningInstances();
+            case DAMAGE_BEFORE_A_TRUNCATION -> damage.beforeTruncation();
+            case DAMAGE_AHEAD_OF_AN_INSTANCE -> damage.aheadOfInstance();
+            case SMALLER_HEAP -> startWithSmallerHeap();
             case WRONG_WRITE -> writeWrongly();
             case SIMPLE_TOKENS -> logins.restart(false);
             case JWTS -> logins.restart(true);
@@ -476,6 +485,33 @@ final class SharedEpisodes extends SharedScript {
         world.start(1L << 30, 0);
     }
 
+    private void startWithSmallerHeap() {
+        long stored = 32 << 20;
+        any().kill();
+        world.start(stored, 0);
+        awaitService();
+        SharedInstance small = world.start(0, 64 << 20);
+        world.await(10, "an instance that holds the data starts", small::serves);
+        long lower = small.member.state().quota().limitBytes();
+        world.require(lower < stored, "no quota exceeds the memory of an instance", lower);
+        awaitQuota(lower);
+        if (world.dice(2) == 0) {
+            small.stop();
+        } else {
+            small.kill();
+        }
+        awaitQuota(stored);
+        any().kill();
+        world.start(1L << 30, 0);
+    }
+
+    private void awaitQuota(long bytes) {
+        world.await(
+                45,
+                "the quota follows the present instances",
+                () -> all(one -> one.member.state().quota().limitBytes() == bytes));
+    }
+
     private static boolean hasAlarm(SharedInstance instance) {
         return instance.member.state().alarms().isActive(AlarmType.NOSPACE);
     }
@@ -630,17 +666,6 @@ final class SharedEpisodes extends SharedScript {
         database.restore(backup);
     }
 
-    private void damageSnapshot() {
-        awaitSnapshots(2);
-        world.pass(SECOND);
-        long damaged = tables().snapshots.lastEntry().getValue().id();
-        Objects.requireNonNull(tables().parts.get(damaged))
-                .compute(0, (number, part) -> world.dice(2) == 0 ? null : Bytes.utf8("damage"));
-        replaceAll();
-        awaitService();
-        world.await(60, "a damaged snapshot is replaced", () -> !tables().parts.containsKey(damaged));
-    }
-
     private void writeWrongly() {
         world.excused.add(ProblemCode.DATABASE_DIFFERS);
         SharedInstance wrong = any();
@@ -649,6 +674,9 @@ final class SharedEpisodes extends SharedScript {
         awaitReport(ProblemCode.DATABASE_DIFFERS);
         world.pass(SECOND);
         Tables before = database.primary.backup();
+        if (tables().snapshots.size() > 1 && world.dice(2) == 0) {
+            damage.alter(tables().snapshots.lastEntry().getValue());
+        }
         SharedInstance newcomer = world.start();
         world.pass(30 * SECOND);
         world.require(

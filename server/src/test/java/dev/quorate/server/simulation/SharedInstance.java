@@ -51,8 +51,11 @@ import java.util.stream.Stream;
 
 /** One process of a {@link SharedSimulation}. It reports what it applies to the models. */
 final class SharedInstance {
-    private static final List<ProblemCode> NEED_A_CAUSE =
-            List.of(ProblemCode.DATABASE_UNUSABLE, ProblemCode.DATABASE_CLOCK, ProblemCode.DATABASE_DIFFERS);
+    private static final List<ProblemCode> NEED_A_CAUSE = List.of(
+            ProblemCode.DATABASE_UNUSABLE,
+            ProblemCode.DATABASE_CORRUPT,
+            ProblemCode.DATABASE_CLOCK,
+            ProblemCode.DATABASE_DIFFERS);
     private static final Map<ProblemCode, String> TEXTS =
             Stream.of(ProblemCode.values()).collect(Collectors.toMap(code -> code, ProblemCode::text));
 
