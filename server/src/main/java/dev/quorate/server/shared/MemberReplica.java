@@ -25,8 +25,6 @@ import java.util.OptionalLong;
 
 /** A member's state as the replica of a shared log. */
 final class MemberReplica implements Replica {
-    private static final long MEMORY_QUOTA_BYTES = 32 << 20;
-
     private final Member member;
     private final MemberState state;
     private final Member.ApplyParts parts;
@@ -84,6 +82,11 @@ final class MemberReplica implements Replica {
 
     private void setQuota(long bytes) {
         state.quota().setLimit(bytes == Long.MAX_VALUE ? -1 : bytes);
+    }
+
+    @Override
+    public long sizeBytes() {
+        return state.engine().sizeOnDisk();
     }
 
     @Override

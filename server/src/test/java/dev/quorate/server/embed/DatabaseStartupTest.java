@@ -182,6 +182,22 @@ class DatabaseStartupTest {
 
     @Tag("slow")
     @Test
+    void startsBelowTheStoredQuotaOnlyWithRoomForTwiceTheData() {
+        EmbeddedMember.Builder small = instance().memoryBytes(64 << 20);
+        try (EmbeddedMember first = instance().memoryBytes(256 << 20).start()) {
+            put(first, KEY);
+            try (EmbeddedMember second = small.start()) {
+                assertThat(get(second)).isEqualTo(KEY);
+            }
+            for (int key = 0; key < 90; key++) {
+                assertThat(accepts(first, "fill/" + key)).isTrue();
+            }
+            assertThatThrownBy(small::start).hasMessageContainingAll("twice the data", "raise the heap size");
+        }
+    }
+
+    @Tag("slow")
+    @Test
     void compactsByDefaultAndEndsTheAlarm() {
         try (EmbeddedMember leader = instance().quotaBytes(1 << 20).start();
                 EmbeddedMember other = instance().start()) {

@@ -111,7 +111,7 @@ final class SharedConsensusTest extends ConsensusContract implements Clock {
         instances.add(late);
         late.log.start();
         idle(5);
-        assertThat(late.log.problems()).anyMatch(problem -> problem.remedy().contains("replace deleted snapshots"));
+        assertThat(late.log.problems()).anyMatch(problem -> problem.remedy().contains("replaces corrupt data"));
         idle(80);
         assertThat(late.log.ready()).isCompleted();
         assertThat(tables.snapshots.values()).isNotEmpty().allMatch(tables::isComplete);
@@ -179,6 +179,11 @@ final class SharedConsensusTest extends ConsensusContract implements Clock {
         @Override
         public Bytes memberRecord() {
             return Bytes.utf8("an instance");
+        }
+
+        @Override
+        public long sizeBytes() {
+            return 0;
         }
 
         @Override

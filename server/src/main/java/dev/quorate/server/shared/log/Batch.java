@@ -30,6 +30,10 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
      */
     static final long FIRST_SEQUENCE = 1L << 48;
 
+    static final String REPAIR =
+            "if another instance serves, keep it running: it replaces corrupt data at its next check, and this one then continues. If none serves, "
+                    + ProblemCode.DATABASE_UNUSABLE.remedy();
+
     /** What the writer had applied, and the database's clock as it last saw it. */
     record Progress(long row, long index, long sum, long clockMicros) {}
 
@@ -151,6 +155,6 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
     }
 
     static SharedLogException corrupt(String cause) {
-        return new SharedLogException(Kind.UNUSABLE, cause, ProblemCode.DATABASE_UNUSABLE.remedy());
+        return new SharedLogException(Kind.UNUSABLE, cause, REPAIR);
     }
 }

@@ -73,7 +73,7 @@ final class Fold {
      */
     void next(Row row, Batch batch, List<Entry> entries, IntConsumer fenced) {
         position = row.position();
-        bytes += ROW_BYTES + row.data().length();
+        bytes += sizeOf(row);
         if (batch.stampMicros() != 0) {
             jumpIfDue(batch, entries);
         }
@@ -104,6 +104,10 @@ final class Fold {
                         Math.max(old.sequence, batch.sequence()),
                         progress.row(),
                         progress.clockMicros()));
+    }
+
+    static int sizeOf(Row row) {
+        return ROW_BYTES + row.data().length();
     }
 
     /** Lets the revision and the term pass those of any history that the database may have lost before this row. */
@@ -198,6 +202,10 @@ final class Fold {
             return limits.configured();
         }
         return identities.isEmpty() ? Math.max(quota, limits.initial()) : quota;
+    }
+
+    long storedQuota() {
+        return quota;
     }
 
     /** Returns the quota that is enforced. A larger one waits until the instances that cannot hold it have left. */

@@ -3,10 +3,12 @@ package dev.quorate.server.shared.log;
 
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.Random;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.raft.spi.SharedLogException.Kind;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +62,19 @@ final class Lane {
     /** Ignores the result of the pending call, which may come from a history that has ended. */
     void discard() {
         obsolete = true;
+    }
+
+    /** As the other method, but unusable tables are an answer, and cause no retry. */
+    <T> void await(CompletableFuture<T> call, Consumer<? super T> then, Consumer<String> unusable) {
+        CompletableFuture<Runnable> answer = call.handle((result, thrown) -> {
+            if (thrown == null) {
+                return () -> then.accept(result);
+            } else if (EtcdException.causeOf(thrown) instanceof SharedLogException e && e.kind() == Kind.UNUSABLE) {
+                return () -> unusable.accept(FailureText.of(e));
+            }
+            throw new CompletionException(EtcdException.causeOf(thrown));
+        });
+        await(answer, Runnable::run);
     }
 
     /** @param then takes the result, and may fail the call with a {@link SharedLogException} */

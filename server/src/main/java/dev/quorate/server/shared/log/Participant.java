@@ -70,6 +70,7 @@ final class Participant implements SnapshotLoader.Host {
     private String verifiedIdentity = ""; // of the last server that had the last applied row
     private CompletableFuture<Long> served = new CompletableFuture<>(); // the revision at which it next serves
     private boolean leaving;
+    private boolean triedBypass; // since the last query
 
     private long appendDueNanos; // since when an append should have succeeded
     private long currentNanos; // all rows that were durable at this time are applied
@@ -151,6 +152,7 @@ final class Participant implements SnapshotLoader.Host {
             appendDue |= now - attachment.confirmedNanos >= heartbeatNanos()
                     || !presence.dueItems(currentNanos).isEmpty();
             appendDue |= leads() && replica.checkLeases();
+            presence.logQuota();
         }
         if (!isServing() && trouble() != null) {
             waited(Math.max(1, Math.max(queries.waitedNanos(), appends.waitedNanos())));
@@ -209,6 +211,9 @@ final class Participant implements SnapshotLoader.Host {
             keeper.step(attachment.identity(), loop.now());
         } else {
             keeper.reset();
+            if (!leads()) {
+                keeper.corruption.forget();
+            }
         }
         if (leaving && (!writes || (!fold.instances.containsKey(self) && appends.isFree()))) {
             left.complete(null);
@@ -217,6 +222,8 @@ final class Participant implements SnapshotLoader.Host {
         }
         if (queries.isFree() && loading) {
             loader.step(queries);
+        } else if (queries.isFree() && !writes && failure != null && !triedBypass) {
+            bypass(failure);
         } else if (queries.isFree() && (failure != null || isQueryDue())) {
             query();
         }
@@ -230,6 +237,7 @@ final class Participant implements SnapshotLoader.Host {
             outageNanos = Math.max(outageNanos, facts.waitedNanos());
         }
         replica.resume(fold.quota());
+        presence.logQuota();
         publishStatus();
         served.complete(replica.revision());
         served = new CompletableFuture<>();
@@ -247,6 +255,7 @@ final class Participant implements SnapshotLoader.Host {
         long durableRow = attachment.confirmedRow;
         long hinted = attachment.hintedRow;
         pollDue = false;
+        triedBypass = false;
         reads.beginQuery();
         queries.await(log.read(known), tail -> {
             boolean same = meet(tail.server());
@@ -259,6 +268,21 @@ final class Participant implements SnapshotLoader.Host {
                 reads.answered(tail.head());
             }
             hintsWork &= fold.index == index || attachment.hintedRow > known.row();
+        });
+    }
+
+    /** Corrupt rows may never be truncated, so an instance that cannot read them waits for two later snapshots. */
+    private void bypass(SharedLogException failure) {
+        triedBypass = true;
+        queries.await(log.catalog(), catalog -> {
+            if (catalog.snapshots().stream()
+                            .filter(one -> one.position().row() > row())
+                            .count()
+                    < SnapshotKeeper.KEPT) {
+                throw failure;
+            }
+            meet(catalog.server());
+            reload();
         });
     }
 
@@ -310,7 +334,7 @@ final class Participant implements SnapshotLoader.Host {
             limits = new Replica.Limits(
                     0, limits.configured() == 0 ? limits.initial() : limits.configured(), limits.capacity());
         } else {
-            SnapshotLoader.requireCapacity(replica, "the quota of the store has", fold.quotaWith(limits), 1);
+            SnapshotLoader.requireQuota(replica, fold.quotaWith(limits));
         }
         boolean raises = attachment.format() == 1 || phase.unlogged().compacts();
         return new Batch.Hello(attachment.identity(), phase.unlogged().floor(), raises, limits, replica.memberRecord());
@@ -380,6 +404,7 @@ final class Participant implements SnapshotLoader.Host {
         queries.discard();
         appends.discard();
         keeper.reset();
+        keeper.corruption.forget();
         reads.forgetAnswers();
         attachment = new Attachment(server);
     }
@@ -392,16 +417,7 @@ final class Participant implements SnapshotLoader.Host {
             }
             return false;
         }
-        Position last = known;
-        for (Row row : tail.rows()) {
-            last = last.next(row.data());
-            if (!last.equals(row.position())) {
-                throw Batch.corrupt("row " + last.row() + " of the log was changed or deleted");
-            }
-        }
-        if (tail.rows().isEmpty() && tail.head() > known.row()) {
-            throw Batch.corrupt("row " + (known.row() + 1) + " of the log was deleted");
-        }
+        Position last = Scrub.verify(known, tail);
         attachment.head = Math.max(tail.head(), attachment.confirmedRow);
         attachment.blocked = false;
         if (last.row() >= row()) {
@@ -475,16 +491,20 @@ final class Participant implements SnapshotLoader.Host {
                     "at least " + Math.max(1, row() - tail.head())
                             + " rows of the log, which this instance had applied up to row " + row() + " and");
         }
+        reload();
+    }
+
+    private void reload() {
         presence.forgetAbsent();
         if (presence.differs() && ready.isDone()) {
             throw new SharedLogException(
                     Kind.UNUSABLE,
                     "this instance has to load the store again, but keeps its data, which differs from another instance's",
-                    "save its data with \"quoratectl snapshot save\" if you need it, and then restart it");
+                    "save its data with \"quoratectl snapshot save\" (in an application, with Snapshots.save) if you need it, and then restart it");
         }
         LOG.atInfo()
                 .addKeyValue("row", row())
-                .log("the database no longer has the last applied row, so the store is loaded again");
+                .log("the log no longer continues the last applied row, so the store is loaded again");
         phase = new Phase.Loading(phase.unlogged());
         attach(attachment.server);
         outbox.settle();
@@ -527,13 +547,15 @@ final class Participant implements SnapshotLoader.Host {
     @Override
     public void loaded(long formerRevision, boolean skippedCorrupt) {
         phase = new Phase.Joining(phase.unlogged());
+        verifiedIdentity = attachment.identity();
         switch (attachment.format() == 1 ? Replica.Fate.KEPT : replica.fateOf(formerRevision)) {
             case LOST -> lose(formerRevision, "writes that this instance had applied up to");
             case UNKNOWN -> suspect(formerRevision);
             case KEPT -> {}
         }
-        if (skippedCorrupt) {
-            keeper.distrustKept();
+        if (skippedCorrupt) { // only the leader repairs, since instances would prune each other's uploads
+            keeper.corruption.requestScrub();
+            presence.claimLead();
         }
     }
 
@@ -572,6 +594,7 @@ final class Participant implements SnapshotLoader.Host {
                             "it keeps failing to save a snapshot or to truncate the log: " + ofChores.getMessage())
                     .withRemedy(ofChores.remedy()));
         }
+        keeper.corruption.addProblem(found);
         losses.addProblem(found, now);
         if (isJoined()
                 && replica.revision() > fold.revisionAt(attachment.server.clockMicros() + CLOCK_TOLERANCE_MICROS)) {

@@ -4,6 +4,7 @@ package dev.quorate.server.shared.log;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.log.Logs;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,9 +12,11 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
 
 /** When each other instance has last written, and whether its checksum differs. No safety rests on its timeouts. */
 final class Presence {
+    private static final Logger LOG = Logs.of(Presence.class);
     private static final long TAKEOVER_NANOS = 5 * Loop.SECOND;
     private static final long DROP_NANOS = 30 * Loop.SECOND;
 
@@ -21,6 +24,8 @@ final class Presence {
     private final Fold fold;
     private final Map<Long, Long> seenNanos = new HashMap<>();
     private final Map<Long, Long> differing = new TreeMap<>(); // to the first index with a difference
+    private boolean wantsLead;
+    private long loweredQuota; // as it was last logged; 0 if the stored quota applies
 
     Presence(long self, Fold fold) {
         this.self = self;
@@ -48,13 +53,34 @@ final class Presence {
                                         TimeUnit.MICROSECONDS.toNanos(clockMicros - one.clockMicros())))));
     }
 
+    /** Takes the chores over once, even if the leader keeps writing. */
+    void claimLead() {
+        wantsLead = true;
+    }
+
+    /** Logs when an instance with less memory has lowered the quota, and when that has ended. */
+    void logQuota() {
+        long lowered = fold.quota() < fold.storedQuota() ? fold.quota() : 0;
+        if (lowered != loweredQuota) {
+            (lowered == 0 ? LOG.atInfo() : LOG.atWarn())
+                    .addKeyValue("quota-bytes", fold.quota())
+                    .addKeyValue("stored-quota-bytes", fold.storedQuota())
+                    .log(
+                            lowered == 0
+                                    ? "the stored quota applies again"
+                                    : "the quota is lower while an instance runs that cannot hold the stored one; a larger heap avoids that");
+        }
+        loweredQuota = lowered;
+    }
+
     /** Returns the claim or the drops that are due, given that all rows up to a time are applied. */
     List<Batch.Item> dueItems(long nanos) {
         if (fold.leader != self) {
-            return isLeaderSilent(nanos)
+            return wantsLead || isLeaderSilent(nanos)
                     ? List.of(new Batch.Item(Batch.Type.CLAIM, fold.term, Bytes.EMPTY))
                     : List.of();
         }
+        wantsLead = false;
         List<Batch.Item> drops = new ArrayList<>(0);
         for (long id : fold.instances.keySet()) {
             if (id != self && silence(id, nanos) > DROP_NANOS) {

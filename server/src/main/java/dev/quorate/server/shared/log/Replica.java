@@ -12,6 +12,9 @@ import org.apiguardian.api.API;
 /** The local state to which a shared log is applied. Only the log's thread calls it. */
 @API(status = API.Status.INTERNAL)
 public interface Replica {
+    /** The largest default quota of a store in memory. */
+    long MEMORY_QUOTA_BYTES = 32 << 20;
+
     /**
      * Limits of the store's size, in bytes; {@link Long#MAX_VALUE} for none.
      *
@@ -30,6 +33,9 @@ public interface Replica {
     void apply(List<Entry> entries, long quotaBytes);
 
     long revision();
+
+    /** Returns the size that counts against the quota. */
+    long sizeBytes();
 
     /** Returns the checksum of all writes since the store's creation up to an entry; empty if it is not recent. */
     OptionalLong sumAt(long index);

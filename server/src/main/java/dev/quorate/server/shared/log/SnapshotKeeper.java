@@ -14,23 +14,29 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Writes snapshots, reads them back, publishes them and truncates the log, with one short call at a time. */
+/** Writes, verifies and publishes snapshots, scrubs the kept ones and truncates the log, one short call at a time. */
 final class SnapshotKeeper {
+    static final int KEPT = 2;
+
     private static final Logger LOG = Logs.of(SnapshotKeeper.class);
     private static final long INTERVAL_NANOS = 5 * Loop.SECOND;
     private static final long CHECK_NANOS = 60 * Loop.SECOND;
-    private static final int KEPT = 2;
 
     private enum Phase {
         SURVEY,
+        SCRUB_OLDER,
+        SCRUB_ALL,
         PRUNE,
         WAIT,
         WRITE,
         VERIFY
     }
+
+    final Corruption corruption;
 
     private final SharedLog log;
     private final Fold fold;
@@ -39,10 +45,12 @@ final class SnapshotKeeper {
     private final Random random;
     private final Lane lane;
     private Phase phase = Phase.SURVEY;
+    private Scrub scrub = Scrub.of();
     private long newestRow;
     private long olderRow;
+    private long scrubbedRow; // of the older snapshot, when it has last passed
     private long prunedRow;
-    private long prunedNanos;
+    private long surveyedNanos;
     private long dueBytes;
     private long dueNanos;
     private int owed; // snapshots that are due regardless of the log's growth
@@ -55,7 +63,6 @@ final class SnapshotKeeper {
     private long sizeBytes;
     private Position position = Position.ORIGIN;
     private Position written = Position.ORIGIN;
-    private Position verified = Position.ORIGIN;
 
     SnapshotKeeper(SharedLog log, Fold fold, Replica replica, LogOptions options, Random random, Loop loop) {
         this.log = log;
@@ -64,6 +71,7 @@ final class SnapshotKeeper {
         this.options = options;
         this.random = random;
         lane = new Lane(loop, random);
+        corruption = new Corruption(loop);
         dueNanos = loop.now();
     }
 
@@ -78,7 +86,7 @@ final class SnapshotKeeper {
 
     /** Returns whether it has work that an instance should finish before it leaves. */
     boolean isBusy() {
-        return phase != Phase.WAIT && lane.failure() == null;
+        return phase != Phase.WAIT && phase != Phase.SCRUB_ALL && lane.failure() == null;
     }
 
     @Nullable
@@ -90,6 +98,7 @@ final class SnapshotKeeper {
     void reset() {
         lane.discard();
         phase = Phase.SURVEY;
+        scrubbedRow = 0;
         part = null;
         try {
             content.close();
@@ -106,29 +115,47 @@ final class SnapshotKeeper {
             if (phase == Phase.WAIT && now - dueNanos >= 0) {
                 beginIfDue(now);
             }
+            if ((phase == Phase.SCRUB_OLDER || phase == Phase.SCRUB_ALL) && !scrub.step(log, lane)) {
+                corruption.scrubbed(scrub, phase == Phase.SCRUB_ALL);
+                scrubbedRow = scrub.fault == null ? olderRow : 0;
+                phase = Phase.SURVEY;
+            }
             switch (phase) {
-                case SURVEY -> lane.await(log.catalog(), this::surveyed);
-                case PRUNE -> prune(identity, now);
+                case SURVEY -> lane.await(log.catalog(), catalog -> surveyed(catalog, now));
+                case PRUNE -> prune(identity);
                 case WRITE -> write(identity);
                 case VERIFY -> verify(identity);
-                case WAIT -> {}
+                case WAIT, SCRUB_OLDER, SCRUB_ALL -> {}
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the local store for a snapshot", e);
         }
     }
 
-    private void surveyed(Catalog catalog) {
+    private void surveyed(Catalog catalog, long now) {
         List<StoredSnapshot> kept = catalog.snapshots();
         Manifest newest = kept.isEmpty() ? new Manifest(0, 0, Bytes.EMPTY) : Manifest.of(kept.get(0));
         newestRow = kept.isEmpty() ? 0 : kept.get(0).position().row();
         olderRow = kept.size() < KEPT ? 0 : kept.get(1).position().row();
         boolean onlyCopy = kept.size() < KEPT && !catalog.hasOrigin(); // as after an import
         dueBytes = onlyCopy ? 0 : newest.logBytes() + Math.max(options.snapshotBytes(), newest.sizeBytes());
-        phase = Phase.PRUNE;
+        surveyedNanos = now;
+        boolean deletesFallback = kept.size() + (catalog.hasOrigin() ? 1 : 0) > KEPT;
+        if (corruption.isScrubDue() && !onlyCopy) {
+            Position start = kept.size() < KEPT ? Position.ORIGIN : kept.get(1).position();
+            scrub = new Scrub(kept.subList(0, Math.min(KEPT, kept.size())), start, fold.position.row());
+            phase = Phase.SCRUB_ALL;
+        } else if (deletesFallback && corruption.needsSnapshot()) {
+            phase = Phase.WAIT;
+        } else if (deletesFallback && scrubbedRow != olderRow) {
+            scrub = Scrub.of(kept.get(1));
+            phase = Phase.SCRUB_OLDER;
+        } else {
+            phase = Phase.PRUNE;
+        }
     }
 
-    /** A present instance keeps its rows, since a reload would fail its writes. */
+    /** Returns the first row to keep. A present instance must find its next rows, since a reload fails its writes. */
     private long keptRow() {
         long row = olderRow;
         for (Fold.Instance instance : fold.instances.values()) {
@@ -137,69 +164,76 @@ final class SnapshotKeeper {
         return row;
     }
 
-    private void prune(String identity, long now) {
-        prunedNanos = now;
+    private void prune(String identity) {
         prunedRow = keptRow();
-        lane.await(log.prune(identity, prunedRow), result -> {
-            if (result == Pruned.UNSAFE) {
-                LOG.warn(
-                        "a snapshot in the database is incomplete, so new ones are written before the log is truncated");
-                owed = Math.max(owed, 1);
-            }
-            phase = result == Pruned.SOME ? Phase.PRUNE : Phase.WAIT;
+        lane.await(log.prune(identity, prunedRow), this::pruned, failure -> {
+            corruption.pruned(failure);
+            phase = Phase.WAIT;
         });
     }
 
+    private void pruned(Pruned result) {
+        if (result == Pruned.UNSAFE) {
+            corruption.found("a snapshot lacks a part, or its row of the log");
+        } else if (result == Pruned.ALL) {
+            corruption.pruned(null);
+        }
+        phase = result == Pruned.SOME ? Phase.PRUNE : Phase.WAIT;
+    }
+
     private void beginIfDue(long now) throws IOException {
-        if ((owed > 0 || fold.bytes >= dueBytes) && fold.position.row() > newestRow) {
+        boolean due = owed > 0 || corruption.needsSnapshot() || fold.bytes >= dueBytes;
+        if (due && fold.position.row() > newestRow) {
             content = Fields.prefix(fold.encode(), replica.snapshot());
             id = ((long) random.nextInt(Integer.MAX_VALUE) << 31) | random.nextInt(Integer.MAX_VALUE);
             logBytes = fold.bytes;
             sizeBytes = 0;
             position = fold.position;
             written = position;
-            verified = position;
             phase = Phase.WRITE;
-            dueNanos = now + INTERVAL_NANOS;
-        } else if (keptRow() > prunedRow || now - prunedNanos >= CHECK_NANOS) {
-            phase = Phase.PRUNE; // it also finds snapshots that someone has deleted
+            dueNanos = now + INTERVAL_NANOS * corruption.backOff();
+        } else if (!due && (keptRow() > prunedRow || corruption.isScrubDue() || now - surveyedNanos >= CHECK_NANOS)) {
+            phase = Phase.SURVEY; // it also finds snapshots and parts that someone has deleted
         }
     }
 
-    private int partsUpTo(Position digest) {
-        return (int) (digest.row() - position.row());
+    private int parts() {
+        return (int) (written.row() - position.row());
     }
 
     private void write(String identity) throws IOException {
         Bytes next = part == null ? Bytes.wrap(content.readNBytes(options.partBytes())) : part;
         if (next.isEmpty()) {
             phase = Phase.VERIFY;
+            scrub = Scrub.of(uploaded());
             verify(identity);
             return;
         }
         part = next;
-        lane.await(log.putPart(identity, id, partsUpTo(written), next), stored -> {
+        lane.await(log.putPart(identity, id, parts(), next), stored -> {
             written = written.next(next);
             sizeBytes += next.length();
             part = null;
         });
     }
 
+    private StoredSnapshot uploaded() {
+        Bytes manifest = new Manifest(logBytes, sizeBytes, written.link()).encode(fold.format());
+        return new StoredSnapshot(id, position, parts(), manifest);
+    }
+
     private void verify(String identity) {
-        if (verified.row() < written.row()) {
-            lane.await(log.part(id, partsUpTo(verified)), stored -> verified = verified.next(stored));
-        } else if (verified.equals(written)) {
-            Bytes manifest = new Manifest(logBytes, sizeBytes, written.link()).encode(fold.format());
-            lane.await(
-                    log.publish(identity, new StoredSnapshot(id, position, partsUpTo(written), manifest)), this::ended);
-        } else {
+        if (scrub.fault != null) {
             ended(false);
+        } else if (!scrub.step(log, lane)) {
+            lane.await(log.publish(identity, uploaded()), this::ended);
         }
     }
 
     private void ended(boolean published) {
         if (published) {
             owed = Math.max(0, owed - 1);
+            corruption.published();
             LOG.atInfo()
                     .addKeyValue("row", position.row())
                     .addKeyValue("bytes", sizeBytes)
@@ -207,8 +241,8 @@ final class SnapshotKeeper {
         } else {
             LOG.atWarn()
                     .addKeyValue("row", position.row())
-                    .log(
-                            "gave up a snapshot, because its parts were changed or the database has a newer one; it is retried when due");
+                    .addKeyValue("cause", Objects.requireNonNullElse(scrub.fault, "another instance has replaced it"))
+                    .log("gave up a snapshot; it is retried when due");
         }
         reset();
     }

@@ -2,7 +2,6 @@
 package dev.quorate.server.shared.log;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLog.Catalog;
@@ -43,6 +42,7 @@ final class SnapshotLoader {
     private Position digest = Position.ORIGIN;
     private int nextPart;
     private boolean skipped;
+    private String unreadable = ""; // the database's last error, as the end of a message
 
     /** The fold and the replica are still empty. */
     SnapshotLoader(SharedLog log, Fold fold, Replica replica, Spool spool, Host host) {
@@ -64,7 +64,10 @@ final class SnapshotLoader {
         if (chosen == null) {
             lane.await(log.catalog(), this::choose);
         } else {
-            lane.await(log.part(chosen.id(), nextPart), part -> take(chosen, part));
+            lane.await(log.part(chosen.id(), nextPart), part -> take(chosen, part), cause -> {
+                unreadable = ": " + cause;
+                take(chosen, Bytes.EMPTY);
+            });
         }
     }
 
@@ -87,15 +90,30 @@ final class SnapshotLoader {
             failed.clear();
             throw new SharedLogException(
                     SharedLogException.Kind.UNUSABLE,
-                    "the log is truncated, and the database has no intact snapshot from which it continues",
-                    "running instances begin to replace deleted snapshots within a minute. If none logs that, "
-                            + ProblemCode.DATABASE_UNUSABLE.remedy());
+                    "the log is truncated, and the database has no intact snapshot from which it continues"
+                            + unreadable,
+                    Batch.REPAIR);
         }
         host.loading(catalog.server(), Position.ORIGIN);
         install(new ByteArrayInputStream(emptyStore));
     }
 
-    static void requireCapacity(Replica replica, String subject, long bytes, int tolerance) {
+    /**
+     * Throws unless the instance can hold the quota, or may lower it because that is small and leaves the data room.
+     */
+    static void requireQuota(Replica replica, long quota) {
+        if (replica.limits().configured() != 0 || quota > Replica.MEMORY_QUOTA_BYTES) {
+            requireCapacity(replica, "the quota of the store has", quota, 1);
+        } else if (quota > replica.limits().capacity()) {
+            requireCapacity(
+                    replica,
+                    "below the store's quota, it needs room for twice the data, which is",
+                    2 * replica.sizeBytes(),
+                    1);
+        }
+    }
+
+    private static void requireCapacity(Replica replica, String subject, long bytes, int tolerance) {
         long capacity = replica.limits().capacity();
         if (bytes / tolerance > capacity) {
             throw new IllegalArgumentException(
@@ -134,8 +152,11 @@ final class SnapshotLoader {
         }
         failed.clear();
         if (skipped) {
-            LOG.warn("skipped a corrupt snapshot in the database, and applies the log from an earlier state");
+            LOG.warn(
+                    "skipped a corrupt snapshot in the database, and applies the log from an earlier state{}",
+                    unreadable);
         }
+        unreadable = "";
         LOG.atInfo().addKeyValue("row", fold.position.row()).log("loaded the store from the database");
         host.loaded(formerRevision, skipped);
     }
