@@ -23,6 +23,10 @@
   <build>
     <plugins>
       <plugin><artifactId>maven-jar-plugin</artifactId><executions><execution><id>test-jar</id><goals><goal>test-jar</goal></goals></execution></executions></plugin>
+      <plugin><artifactId>maven-dependency-plugin</artifactId>
+        <!-- The tests find it at run time. -->
+        <configuration><ignoredDependencies><dependency>dev.quorate:quorate-security</dependency></ignoredDependencies></configuration>
+      </plugin>
     </plugins>
   </build>
 
@@ -33,6 +37,7 @@
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
         <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

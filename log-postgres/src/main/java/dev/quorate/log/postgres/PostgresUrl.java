@@ -9,11 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.Driver;
 import org.postgresql.PGProperty;
+import org.postgresql.jdbcurlresolver.PgServiceConfParser;
 
 /**
  * A URL of JDBC or libpq. The driver logs the URLs that it gets, so it gets all parameters as properties. No error
@@ -45,11 +49,38 @@ final class PostgresUrl {
             Pattern.compile("keepalives.*|tcp_user_timeout|client_encoding|target_session_attrs|targetServerType"
                     + "|load_balance_hosts|pgbouncer|supa|connection_limit|pool_.*|sslcompression");
 
+    /** Parameters of libpq 18 that a driver may lack. An error can name them, since they are no part of a password. */
+    private static final Pattern LIBPQ =
+            Pattern.compile("hostaddr|passfile|require(peer|ssl|_auth)|channel_binding|gssdelegation"
+                    + "|ssl(certmode|crl|crldir|sni|keylogfile|negotiation)|(ssl_)?m(in|ax)_protocol_version"
+                    + "|scram_(client|server)_key|oauth_(issuer|client_id|client_secret|scope)");
+
+    /** Settings that must not be dropped, even from a JDBC URL, because the connection would be less secure. */
+    private static final Pattern PROTECTIVE =
+            Pattern.compile("(?i)(sslcrl|sslcrldir|require_?auth)=.+|ssl_min_protocol_version=TLSv1.3"
+                    + "|channel_?binding=require|ssl[_-]?mode=verify.*");
+
+    /** The environment variables of libpq 18, except the three that the driver reads. */
+    private static final Pattern VARIABLES = Pattern.compile(
+            "PG(HOST|HOSTADDR|PORT|DATABASE|USER|PASSWORD|SERVICE|OPTIONS|APPNAME|CONNECT_TIMEOUT|CHANNELBINDING|TZ|GEQO"
+                    + "|(SSL|GSS|KRB|REQUIRE|OAUTH)[A-Z]+|M(IN|AX)PROTOCOLVERSION|TARGETSESSIONATTRS|LOADBALANCEHOSTS"
+                    + "|CLIENTENCODING|DATESTYLE)");
+
+    /** A URL is parsed again whenever its credentials change, but each warning is logged once. */
+    private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
+
+    private final List<String> warnings = new ArrayList<>();
     private final Properties properties = new Properties();
     private final boolean jdbc;
     private final String address;
 
     PostgresUrl(String text) {
+        this(text, System.getenv());
+        System.Logger log = System.getLogger(PostgresDatabase.class.getName());
+        warnings.stream().filter(LOGGED::add).forEach(warning -> log.log(System.Logger.Level.WARNING, warning));
+    }
+
+    PostgresUrl(String text, Map<String, String> environment) {
         Matcher url = URL.matcher(text.strip().replaceFirst("^(['\"])(.*)\\1$", "$2"));
         if (!url.matches()) {
             throw invalid("is not one of PostgreSQL, the only supported database");
@@ -69,18 +100,25 @@ final class PostgresUrl {
         set("host", place.group("hosts"), false);
         set("dbname", name, jdbc);
         readParameters(Objects.requireNonNullElse(url.group("query"), ""));
-        List<String> hosts = hosts();
+        Properties service = service();
+        List<String> hosts = hosts(place.group("hosts"), service);
         address = "jdbc:postgresql://" + String.join(",", hosts) + "/"
                 + URLEncoder.encode(take("dbname", ""), StandardCharsets.UTF_8);
         if (hosts.size() > 1) {
             properties.setProperty("targetServerType", "primary");
         }
-        if ("system".equals(properties.getProperty("sslrootcert"))) {
-            properties.remove("sslrootcert");
-            properties.putIfAbsent("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
-            properties.putIfAbsent("sslmode", "verify-full");
-        } else if (!jdbc && properties.containsKey("sslrootcert")) {
-            properties.replace("sslmode", "require", "verify-ca"); // as libpq does
+        new TlsParameters(properties, jdbc, environment).complete(warnings);
+        if ("direct".equals(properties.get("sslNegotiation")) && "require".equals(properties.get("gssEncMode"))) {
+            throw new IllegalArgumentException(
+                    "in the database URL, sslnegotiation=direct excludes gssencmode=require");
+        }
+        List<String> variables = environment.keySet().stream()
+                .filter(each -> VARIABLES.matcher(each).matches() && !"".equals(environment.get(each)))
+                .sorted()
+                .toList();
+        if (!variables.isEmpty()) {
+            warnings.add("unlike psql, Quorate ignores the environment variables " + String.join(", ", variables)
+                    + "; put the settings that it needs into the database URL or the password file");
         }
         properties.putIfAbsent("ApplicationName", "quorate");
         properties.putIfAbsent("connectTimeout", "3");
@@ -93,14 +131,26 @@ final class PostgresUrl {
         for (String parameter : query.split("&", -1)) {
             String[] pair = parameter.split("=", 2);
             String key = RENAMED.getOrDefault(pair[0], pair[0]);
-            if (parameter.isEmpty() || IGNORED.matcher(key).matches()) {
+            String value = pair.length == 2 && !parameter.equals("ssl=") ? pair[1] : "true";
+            checkSessionSetting(parameter);
+            if (parameter.isEmpty()
+                    || IGNORED.matcher(key).matches()
+                    || (pair[0].startsWith("fallback_") && properties.containsKey(key))) {
                 continue;
             }
-            String value = pair.length == 2 ? pair[1] : "true";
             PGProperty known = PGProperty.forName(key);
+            if (known == null && parameter.matches("(?i)requiressl=1|ssl[_-]?mode=required?")) {
+                properties.setProperty("requiressl", "1"); // the driver would drop these spellings
+                continue;
+            }
             // The driver passes unknown parameters to its plugins.
-            if (known == null && !jdbc && !key.matches("host|port|dbname")) {
-                throw invalid("has an unsupported parameter" + (mayBeSecret ? "" : ", " + key));
+            if (known == null && !key.matches("host|port|dbname")) {
+                boolean familiar = LIBPQ.matcher(pair[0]).matches() || key.matches("(?i)ssl[_-]?mode");
+                if (!jdbc || PROTECTIVE.matcher(parameter).matches()) {
+                    throw invalid("has an unsupported parameter" + (mayBeSecret && !familiar ? "" : ", " + pair[0]));
+                } else if (familiar) {
+                    warnings.add(pair[0] + " in the database URL is ignored, because the driver does not know it");
+                }
             }
             String[] choices = known == null ? null : known.getChoices();
             if (choices != null
@@ -109,18 +159,82 @@ final class PostgresUrl {
                 throw new IllegalArgumentException(
                         "in the database URL, " + pair[0] + " must be one of " + String.join(", ", choices));
             }
+            if (parameter.matches("dbname=|user=|host=") && properties.containsKey(key) && !jdbc) {
+                throw invalid("has an empty parameter " + key + ", which contradicts its first part");
+            }
             if (value.matches("(?i).*[?; ]password=.*")) {
                 throw invalid("has parameters that are not separated by &");
             }
-            set(key, value, jdbc);
+            if (!jdbc
+                    && parameter.equals("ssl=true")
+                    && properties.getProperty("sslmode", "").matches("disable|allow|prefer")) {
+                properties.setProperty("sslmode", "require"); // in libpq, the later one counts
+            }
+            set(key, parameter.matches("connect_timeout=-\\d+") ? "0" : value, jdbc);
             mayBeSecret |= key.endsWith("password");
         }
     }
 
-    private List<String> hosts() {
-        String[] ports = take("port", "5432").split(",", -1);
+    private void checkSessionSetting(String parameter) {
+        if (parameter.matches("target_session_attrs=(read-only|standby)|replication=(database|true|on|yes|1)")) {
+            throw new IllegalArgumentException("remove " + parameter
+                    + " from the database URL, because Quorate needs an ordinary session on the primary");
+        }
+        if (parameter.matches("(keepalives_(idle|interval|count)|tcp_user_timeout)=\\d+|keepalives=0"
+                + "|load_balance_hosts=random|target_session_attrs=prefer-standby")) {
+            warnings.add(
+                    parameter
+                            + " in the database URL is ignored: Quorate finds the primary and detects dead connections by itself");
+        }
+    }
+
+    /** Returns the settings of the URL's service, and adopts those for TLS. The driver reads the others itself. */
+    private Properties service() {
+        String name = properties.getProperty("service");
+        if (name == null) {
+            return new Properties();
+        }
+        Properties service = PgServiceConfParser.getServiceProperties(name);
+        Properties used = Driver.parseURL("jdbc:postgresql://", properties); // older drivers drop the service
+        if (service == null || used == null || !used.keySet().containsAll(service.keySet())) {
+            throw invalid("has the parameter service, but the driver cannot find or apply that service");
+        }
+        service.stringPropertyNames().stream()
+                .filter(key -> key.startsWith("ssl"))
+                .forEach(key -> properties.putIfAbsent(key, service.getProperty(key)));
+        return service;
+    }
+
+    /**
+     * Rejects a URL whose parameters would lead psql or the driver to another server. Following them would silently
+     * leave a store that an earlier release has created.
+     */
+    private List<String> hosts(String authority, Properties service) {
+        String names = take("host", "");
+        String ports = take("port", "");
+        List<String> hosts =
+                join(names.isEmpty() && (jdbc || service.containsKey("PGHOST")) ? "localhost" : names, ports);
+        if (ports.isEmpty()) {
+            String source = names.matches(".*[^:]:\\d+(,.*)?") ? names : authority;
+            ports = source.replaceAll("(^|,)(\\[.*?]|[^:,]*):?", "$1").replace(" ", "");
+        }
+        if (ports.isEmpty() && (!jdbc || authority.isEmpty())) {
+            ports = service.getProperty("PGPORT", "");
+        }
+        String meant = names.isEmpty()
+                ? service.getProperty("PGHOST", "localhost")
+                : String.join(",", hosts).replaceAll(":\\d+(?=,|$)", "");
+        if (!hosts.equals(join(take("PGHOST", meant), take("PGPORT", ports)))) {
+            throw invalid("must name its server only as HOST:PORT, because the parameter "
+                    + (service.isEmpty() ? "host or port" : "service") + " leads to another one");
+        }
+        return hosts;
+    }
+
+    private static List<String> join(String names, String portList) {
+        String[] ports = portList.replaceAll("(?<=^|,)(?=,|$)", "5432").split(",", -1);
         List<String> hosts = new ArrayList<>();
-        for (String each : take("host", jdbc ? "localhost" : "").split(",", -1)) {
+        for (String each : names.split(",", -1)) {
             if (each.isEmpty() || each.startsWith("/")) {
                 throw invalid("needs a host, because Unix sockets are not supported");
             }
@@ -160,6 +274,11 @@ final class PostgresUrl {
     /** Returns a JDBC URL with only the hosts and the database. */
     String address() {
         return address;
+    }
+
+    /** Returns a message for each setting that has no effect. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     /** Returns a copy of the parameters. */

@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.raft.spi.LogDatabase;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.Driver;
@@ -29,6 +34,13 @@ class PostgresUrlTest {
             postgres://db/x?sslmode=require&sslrootcert=/ca.pem | db:5432/x          | sslmode=verify-ca
             jdbc:postgresql://db/shop?user=a&password=a+b%26    | db:5432/shop       | password=a b&
             jdbc:postgresql://app:secret@db/shop?ssl            | db:5432/shop       | ssl=true
+            jdbc:postgresql://db/x?ssl=                         | db:5432/x          | sslmode=verify-full
+            jdbc:postgresql://db/x?sslmode=require&sslrootcert=a | db:5432/x         | sslmode=require
+            jdbc:postgresql://db/x?sslfactory=my.Own&sslkey=a   | db:5432/x          | sslfactory=my.Own
+            postgres://db:1/x?port=1&application_name=a&fallback_application_name=b | db:1/x | ApplicationName=a
+            jdbc:postgresql://db/x?sslMode=require              | db:5432/x          | sslmode=require
+            postgres://db/x?requiressl=1&sslrootcert=a          | db:5432/x          | sslmode=verify-ca
+            postgres://db/x?connect_timeout=-1                  | db:5432/x          | connectTimeout=0
             jdbc:postgresql:shop?cloudSqlInstance=a:b           | localhost:5432/shop | cloudSqlInstance=a:b
             """)
     void readsUrlsAsPeoplePasteThem(String text, String address, String property) {
@@ -49,6 +61,17 @@ class PostgresUrlTest {
             postgres://db/x?password=a&hunter                 | unsupported parameter:
             postgres://app:hunter@db/x?sslmod=require         | unsupported parameter, sslmod
             postgres://app:hunter@db/x?sslmode=yes            | verify-full
+            postgres://db/x?password=hunter&sslcrl=a          | unsupported parameter, sslcrl
+            postgres://db/x?sslrootcert=system&sslmode=prefer | needs sslmode=verify-full
+            postgres://db/x?target_session_attrs=standby      | remove target_session_attrs
+            postgres://db/x?replication=database              | remove replication
+            postgres://db/x?gssencmode=require&sslnegotiation=direct | excludes gssencmode
+            postgres://db/x?dbname=                           | empty parameter dbname
+            postgres://db:1/x?port=2                          | host or port leads to another
+            postgres://db:1/x?host=other                      | host or port leads to another
+            jdbc:postgresql://db/x?PGHOST=other               | host or port leads to another
+            jdbc:postgresql://db/x?sslcrl=a                   | unsupported parameter, sslcrl
+            jdbc:postgresql://db/x?sslMode=verify-full        | unsupported parameter, sslMode
             postgres:///x?host=/run/postgresql                | Unix sockets
             jdbc:postgresql://db/x;password=hunter            | separated by &
             jdbc:postgresql://db/x?user=a?password=hunter     | separated by &
@@ -59,6 +82,38 @@ class PostgresUrlTest {
                 .hasMessageContaining(fault)
                 .hasMessageNotContaining("hunter")
                 .hasNoCause();
+    }
+
+    @Test
+    void rejectsAServiceThatLeadsToAnotherServer(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("services"), "[a]\nhost=db\nport=1\nsslmode=require\nsslrootcert=ca\n");
+        System.setProperty("org.postgresql.pgservicefile", file.toString());
+        try {
+            for (String url : List.of(
+                    "jdbc:postgresql://?service=a",
+                    "postgres:///?service=a",
+                    "postgres://db/x?service=a",
+                    "postgres://db:1/x?service=b")) {
+                assertThatThrownBy(() -> new PostgresUrl(url), url).hasMessageContaining("parameter service");
+            }
+            assertThat(new PostgresUrl("postgres://db:1/x?service=a").properties())
+                    .containsEntry("sslmode", "verify-ca");
+            assertThat(new PostgresUrl("jdbc:postgresql://other/x?service=a").address())
+                    .endsWith("other:5432/x");
+        } finally {
+            System.clearProperty("org.postgresql.pgservicefile");
+        }
+    }
+
+    @Test
+    void warnsOfEachIgnoredSetting() {
+        var environment = Map.of("PGSSLMODE", "require", "PGPASSWORD", "hunter", "PGPASSFILE", "a", "PGDATA", "b");
+        var url = new PostgresUrl("jdbc:postgresql://db/x?sslrootcert=a&keepalives_idle=5&passfile=b", environment);
+        assertThat(url.warnings().toString())
+                .contains("variables PGPASSWORD, PGSSLMODE;", "sslrootcert has no", "keepalives_idle", "passfile")
+                .doesNotContain("hunter");
+        assertThat(new PostgresUrl("postgres://db/x", Map.of()).warnings()).isEmpty();
     }
 
     @Test

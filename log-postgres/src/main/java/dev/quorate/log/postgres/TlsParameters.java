@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.log.postgres;
+
+import java.io.File;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.postgresql.Driver;
+
+/** Gives the TLS parameters of a URL their defaults and their meaning, in which libpq and the driver differ. */
+record TlsParameters(Properties parameters, boolean jdbc, Map<String, String> environment) {
+    /** Changes the parameters, and adds to the warnings. */
+    void complete(List<String> warnings) {
+        String named = parameters.getProperty("sslrootcert");
+        Optional<String> authorities = Optional.ofNullable(named).or(() -> inHome("root.crt"));
+        boolean system = "system".equals(named);
+        boolean custom = parameters.containsKey("sslfactory");
+        boolean ssl = Boolean.parseBoolean(parameters.getProperty("ssl"));
+        // With ssl=true, libpq only requires TLS. The driver verifies the server, and still does wherever it can.
+        boolean verifiable = jdbc || custom || authorities.isPresent();
+        String implied = system || (ssl && verifiable) ? "verify-full" : ssl ? "require" : "prefer";
+        String mode = parameters.getProperty("sslmode", implied).toLowerCase(Locale.ROOT);
+        if (parameters.remove("requiressl") != null && !mode.startsWith("verify")) {
+            mode = "require";
+        }
+        if (mode.equals("require") && (system || (!jdbc && authorities.isPresent()))) {
+            mode = "verify-ca";
+        }
+        if (!mode.equals("prefer")) {
+            parameters.setProperty("sslmode", mode);
+        }
+        boolean verifies = mode.startsWith("verify");
+        if (system && !verifies) {
+            throw new IllegalArgumentException("in the database URL, sslrootcert=system needs sslmode=verify-full");
+        } else if (named != null && !verifies && !custom) {
+            warnings.add("sslrootcert has no effect with sslmode=" + mode
+                    + "; to verify the database's certificate, set sslmode=verify-full");
+        } else if (verifies && !jdbc) {
+            inHome("root.crl").ifPresent(file -> warnings.add("the revocation list " + file + " is ignored"));
+        }
+        Optional<String> key = Optional.ofNullable(parameters.getProperty("sslkey"))
+                .or(() -> inHome("postgresql.pk8"))
+                .or(() -> jdbc ? Optional.empty() : inHome("postgresql.key"));
+        if (key.isEmpty() && !custom && parameters.containsKey("sslcert")) {
+            warnings.add("sslcert in the database URL has no effect without sslkey");
+        }
+        boolean needed = key.isPresent() || (system ? launcherNamesAuthorities() : verifies);
+        boolean possible = !custom && !parameters.containsKey("sslpasswordcallback") && driverSeesFactory();
+        if (needed && possible && (authorities.isPresent() || !verifies)) {
+            parameters.setProperty("sslfactory", TlsSockets.class.getName());
+            authorities.ifPresent(file -> parameters.setProperty("sslrootcert", file));
+            key.ifPresent(file -> parameters.setProperty("sslkey", file));
+            inHome("postgresql.crt").ifPresent(file -> parameters.putIfAbsent("sslcert", file));
+        } else if (system) {
+            parameters.remove("sslrootcert");
+            parameters.putIfAbsent("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
+        }
+    }
+
+    /** Returns whether {@code SSL_CERT_FILE} or {@code SSL_CERT_DIR} changes the default CAs. */
+    static boolean launcherNamesAuthorities() {
+        return System.getProperties().stringPropertyNames().stream()
+                .anyMatch(name -> name.startsWith("quorate.authorities."));
+    }
+
+    /** Finds a default file in the driver's folder, or else in libpq's. */
+    private Optional<String> inHome(String name) {
+        String home = System.getProperty("user.home");
+        Stream<File> folders = File.separatorChar == '\\'
+                ? Stream.of(new File(environment.getOrDefault("APPDATA", home), "postgresql"))
+                : Stream.of(home, jdbc ? home : environment.getOrDefault("HOME", home))
+                        .map(each -> new File(each, ".postgresql"));
+        return folders.map(folder -> new File(folder, name))
+                .filter(File::exists)
+                .map(File::getPath)
+                .findFirst();
+    }
+
+    /** A driver among the libraries of an application server cannot load the classes of an application. */
+    private static boolean driverSeesFactory() {
+        try {
+            return Class.forName(TlsSockets.class.getName(), false, Driver.class.getClassLoader()) == TlsSockets.class;
+        } catch (ClassNotFoundException e) {
+            return false;
+        }
+    }
+}
