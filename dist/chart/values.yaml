@@ -73,7 +73,7 @@ resources:
 placement:
   # "required" never puts two members on one node. Use it if you have enough nodes.
   spread: preferred
-  # "required" spreads the members evenly over at least three zones, and leaves pods pending otherwise.
+  # "required" spreads the members evenly over at least three zones (two with database.url), and leaves pods pending otherwise.
   zoneSpread: preferred
   nodeSelector: {}
   nodeAffinity: {}

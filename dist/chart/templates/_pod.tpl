@@ -51,8 +51,13 @@
       {{- end }}
       {{- $own := dict "matchLabels" (include "quorate.selector" $ | fromYaml) | toJson }}
       {{- if eq (toString .zoneSpread) "required" }}
+      {{- if ($.Values.database).url }}
+      topologySpreadConstraints: # instances need no quorum, and the pods that an update replaces do not count
+        - {topologyKey: topology.kubernetes.io/zone, maxSkew: 1, minDomains: 2, whenUnsatisfiable: DoNotSchedule, labelSelector: {{ $own }}, matchLabelKeys: [pod-template-hash]}
+      {{- else }}
       topologySpreadConstraints: # with fewer than three zones, one of them would hold the quorum
         - {topologyKey: topology.kubernetes.io/zone, maxSkew: 1, minDomains: 3, whenUnsatisfiable: DoNotSchedule, labelSelector: {{ $own }}}
+      {{- end }}
       {{- end }}
       affinity:
         {{- with .nodeAffinity }}
