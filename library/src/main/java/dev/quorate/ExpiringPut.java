@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.LeaseGrantRequest;
+import dev.quorate.api.model.LeaseGrantResponse;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RequestOp;
@@ -15,6 +16,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
@@ -37,14 +39,19 @@ final class ExpiringPut {
     /** The TTL of the put at an index of the operations for success or for failure. */
     record InTxn(boolean success, int index, long seconds) {}
 
+    /** Makes the attempts of a grant, and waits for the response. */
+    interface Grants {
+        LeaseGrantResponse await(Supplier<CompletableFuture<LeaseGrantResponse>> attempt);
+    }
+
     /** Grants the lease. */
-    private ExpiringPut(Context context, PutRequest put, long seconds) {
+    private ExpiringPut(Context context, PutRequest put, long seconds, Grants grants) {
         this.context = context;
         storedKey = context.storedKey(put.key());
         Leases leases = context.client().store.services().leases(); // a namespace would hide other keys of a lease
         context.client().keyLeases.checkInTurn();
         // A grant changes no key, so it is repeated and fails like a read.
-        long lease = context.read(() -> leases.grant(new LeaseGrantRequest(seconds, newId(mark(storedKey)))))
+        long lease = grants.await(() -> leases.grant(new LeaseGrantRequest(seconds, newId(mark(storedKey)))))
                 .id();
         request = put.withPrevKv().withLease(lease);
     }
@@ -58,7 +65,7 @@ final class ExpiringPut {
     /** Returns the revision of the change. */
     static long run(Context context, PutRequest put, long seconds) {
         context.requireOpen();
-        ExpiringPut leased = new ExpiringPut(context, put, seconds);
+        ExpiringPut leased = new ExpiringPut(context, put, seconds, context::read);
         PutResponse response = discardIfRejected(
                 List.of(leased),
                 () -> context.write(() -> context.services().kv().put(leased.request)));
@@ -71,14 +78,15 @@ final class ExpiringPut {
      *
      * @param send returns no responses of the operations if it has read the outcome from a receipt
      */
-    static TxnResponse run(Context context, TxnRequest txn, List<InTxn> ttls, Function<TxnRequest, TxnResponse> send) {
+    static TxnResponse run(
+            Context context, TxnRequest txn, List<InTxn> ttls, Grants grants, Function<TxnRequest, TxnResponse> send) {
         List<ExpiringPut> leased = new ArrayList<>();
         TxnResponse response = discardIfRejected(leased, () -> {
             List<RequestOp> success = new ArrayList<>(txn.success());
             List<RequestOp> failure = new ArrayList<>(txn.failure());
             for (InTxn ttl : ttls) {
                 List<RequestOp> branch = ttl.success ? success : failure;
-                ExpiringPut put = new ExpiringPut(context, (PutRequest) branch.get(ttl.index), ttl.seconds);
+                ExpiringPut put = new ExpiringPut(context, (PutRequest) branch.get(ttl.index), ttl.seconds, grants);
                 leased.add(put);
                 branch.set(ttl.index, put.request);
             }

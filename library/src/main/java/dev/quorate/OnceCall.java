@@ -5,7 +5,9 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.recipe.Receipt;
 import dev.quorate.recipe.Transients;
@@ -14,14 +16,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** One blocking call with a {@link Receipt}. */
 final class OnceCall implements AutoCloseable {
     private final Context context;
     private final Receipt receipt;
     private volatile String lastFailure = "";
+    private volatile Receipt.@Nullable Outcome earlier;
 
     OnceCall(Context context, Bytes receiptKey, Duration ttl) {
         context.requireOpen();
@@ -34,8 +39,27 @@ final class OnceCall implements AutoCloseable {
                 this::retries);
     }
 
-    Receipt.Outcome commit(TxnRequest txn) {
-        return await(() -> receipt.commit(txn));
+    /** @param write grants the leases of the transaction's puts, and then sends it */
+    TxnResponse commit(BiFunction<ExpiringPut.Grants, Function<TxnRequest, TxnResponse>, TxnResponse> write) {
+        try {
+            return write.apply(
+                    grant -> await(() -> receipt.retry(grant).exceptionallyCompose(this::findEarlier)),
+                    txn -> responseOf(await(() -> receipt.commit(txn))));
+        } catch (QuorateException e) {
+            return responseOf(Optional.ofNullable(earlier).orElseThrow(() -> e));
+        }
+    }
+
+    /** A full store grants no lease, but may have the receipt. The grant fails in either case. */
+    private <T> CompletableFuture<T> findEarlier(Throwable rejection) {
+        return receipt.findCommit(rejection).thenCompose(found -> {
+            earlier = found;
+            return CompletableFuture.failedFuture(rejection);
+        });
+    }
+
+    private static TxnResponse responseOf(Receipt.Outcome done) {
+        return new TxnResponse(ResponseHeader.ofRevision(done.revision()), done.succeeded(), done.responses());
     }
 
     Entry update(Bytes key, Function<Optional<Entry>, Bytes> change) {
@@ -56,14 +80,14 @@ final class OnceCall implements AutoCloseable {
         return new Entry(key, outcome.value(), outcome.revision());
     }
 
-    private Receipt.Outcome await(Supplier<CompletableFuture<Receipt.Outcome>> request) {
+    private <T> T await(Supplier<CompletableFuture<T>> request) {
         try {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             } else if (context.isClosed()) {
                 throw Context.failure(EtcdError.CONTEXT_CANCELED.exception(), false);
             }
-            Receipt.Outcome outcome = context.await(request.get(), context.client().limitNanos);
+            T outcome = context.await(request.get(), context.client().limitNanos);
             context.client().cleanup.answered();
             return outcome;
         } catch (InterruptedException e) {
@@ -71,6 +95,9 @@ final class OnceCall implements AutoCloseable {
         } catch (TimeoutException e) {
             throw failure(context.timeout(false), lastFailure);
         } catch (QuorateException e) {
+            if (e.is(EtcdError.NO_SPACE)) {
+                throw failure(e, "; each receipt takes space until its TTL expires");
+            }
             throw failure(e, e.is(EtcdError.LEASE_NOT_FOUND) ? "; choose TTLs that are longer than all retries" : "");
         }
     }

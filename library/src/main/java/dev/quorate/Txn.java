@@ -12,11 +12,9 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
-import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.ResponseOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
-import dev.quorate.recipe.Receipt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,8 +121,9 @@ public final class Txn {
         if (onlyReads(request)) {
             return new Result(context.read(() -> context.services().kv().txn(request)));
         }
-        return new Result(
-                write(leased -> context.write(() -> context.services().kv().txn(leased))));
+        return new Result(write(
+                context::read,
+                leased -> context.write(() -> context.services().kv().txn(leased))));
     }
 
     /**
@@ -162,16 +161,13 @@ public final class Txn {
                     "commitOnce returns no values, but the transaction has a read; read before or after the call");
         }
         try (OnceCall call = new OnceCall(context, receipt, receiptTtl)) {
-            TxnResponse response = write(leased -> {
-                Receipt.Outcome done = call.commit(leased);
-                return new TxnResponse(ResponseHeader.ofRevision(done.revision()), done.succeeded(), done.responses());
-            });
+            TxnResponse response = call.commit(this::write);
             return new Outcome(response.succeeded(), response.header().revision());
         }
     }
 
-    private TxnResponse write(Function<TxnRequest, TxnResponse> send) {
-        TxnResponse response = ExpiringPut.run(context, request, ttls, send);
+    private TxnResponse write(ExpiringPut.Grants grants, Function<TxnRequest, TxnResponse> send) {
+        TxnResponse response = ExpiringPut.run(context, request, ttls, grants, send);
         (response.succeeded() ? request.success() : request.failure()).forEach(context::written);
         return response;
     }

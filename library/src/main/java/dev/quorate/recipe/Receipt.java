@@ -90,6 +90,13 @@ public final class Receipt {
                 this::ofTransaction);
     }
 
+    /** Returns the first outcome of a transaction that cannot be sent. Without a receipt, it fails with the cause. */
+    public CompletableFuture<Outcome> findCommit(Throwable rejection) {
+        return findAfter(rejection)
+                .thenApply(response ->
+                        ofTransaction(firstRange(response.responses()).get(0)));
+    }
+
     /** Begins an update, which has already succeeded if the receipt exists. */
     public CompletableFuture<Outcome> read(Bytes target, Bytes storedTarget) {
         return retry(() -> services.kv().txn(guarded(RangeRequest.of(target))))
@@ -185,7 +192,8 @@ public final class Receipt {
         return retry(() -> services.leases().revoke(lease)).handle((revoked, failure) -> true);
     }
 
-    private <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> call) {
+    /** Retries a request of this call, until the call ends. */
+    public <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> call) {
         return attempts.repeat(call, retried);
     }
 

@@ -36,6 +36,7 @@ abstract class ReceiptCases extends QuorateCases {
 
     private final Queue<FaultyWrites> faults = new ConcurrentLinkedQueue<>(); // of the next writes
     private final Queue<Supplier<CompletableFuture<TxnResponse>>> delayed = new ConcurrentLinkedQueue<>();
+    private final Queue<EtcdError> grantFaults = new ConcurrentLinkedQueue<>();
     private final Quorate faultyRoot;
     private final Quorate faulty;
     private final Quorate direct;
@@ -44,7 +45,7 @@ abstract class ReceiptCases extends QuorateCases {
         super(target);
         direct = store.namespace(prefix);
         faultyRoot = Quorate.builder(FaultyWrites.around(
-                        store.services(),
+                        FaultyWrites.failingGrants(store.services(), () -> Optional.ofNullable(grantFaults.poll())),
                         send -> faults.isEmpty() ? send.get() : faults.remove().apply(send)))
                 .timeLimit(Duration.ofMinutes(1))
                 .open();
@@ -55,6 +56,7 @@ abstract class ReceiptCases extends QuorateCases {
     void hasMetEachFault() {
         faultyRoot.close();
         assertThat(faults).isEmpty();
+        assertThat(grantFaults).isEmpty();
     }
 
     private CompletableFuture<TxnResponse> delay(Supplier<CompletableFuture<TxnResponse>> send) {
@@ -148,6 +150,28 @@ abstract class ReceiptCases extends QuorateCases {
         faults.add(FaultyWrites::loseResponse);
         faults.add(send -> CompletableFuture.failedFuture(EtcdError.NO_SPACE.exception()));
         assertThat(toggle(faulty).succeeded()).isTrue();
+    }
+
+    @Test
+    void retriesTheGrantOfAPutWithATtl() {
+        grantFaults.addAll(List.of(EtcdError.CONTEXT_DEADLINE_EXCEEDED, EtcdError.REQUEST_TOO_MANY_REQUESTS));
+        assertThat(faulty.txn()
+                        .thenPut("cart", "tea", TTL)
+                        .commitOnce("receipt", TTL)
+                        .succeeded())
+                .isTrue();
+        assertThat(leaseOf(Bytes.utf8(key("cart")))).isNotZero();
+    }
+
+    @Test
+    void aFullStoreAnswersARepeatedPutWithATtl() {
+        Txn txn = faulty.txn().thenPut("cart", "tea", TTL);
+        long revision = txn.commitOnce("receipt", TTL).revision();
+        grantFaults.addAll(List.of(EtcdError.NO_SPACE, EtcdError.NO_SPACE));
+        assertThat(txn.commitOnce("receipt", TTL).revision()).isEqualTo(revision);
+        assertThatThrownBy(() -> txn.commitOnce("new", TTL))
+                .isExactlyInstanceOf(QuorateException.class)
+                .hasMessageContaining("each receipt takes space");
     }
 
     @Test

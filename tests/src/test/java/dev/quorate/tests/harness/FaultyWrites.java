@@ -3,12 +3,14 @@ package dev.quorate.tests.harness;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -33,6 +35,20 @@ public interface FaultyWrites {
         return proxy(
                 Services.class,
                 (self, method, arguments) -> method.getName().equals("kv") ? kv : method.invoke(real, arguments));
+    }
+
+    /** Returns services whose lease grants fail for as long as {@code faults} returns an error. */
+    static Services failingGrants(Services real, Supplier<Optional<EtcdError>> faults) {
+        Leases leases = proxy(Leases.class, (self, method, arguments) -> {
+            Optional<EtcdError> fault = method.getName().equals("grant") ? faults.get() : Optional.empty();
+            return fault.isPresent()
+                    ? CompletableFuture.failedFuture(fault.get().exception())
+                    : method.invoke(real.leases(), arguments);
+        });
+        return proxy(
+                Services.class,
+                (self, method, arguments) ->
+                        method.getName().equals("leases") ? leases : method.invoke(real, arguments));
     }
 
     private static <T> T proxy(Class<T> port, InvocationHandler calls) {
