@@ -152,7 +152,7 @@ final class Context {
             future.cancel(false);
             throw e;
         } catch (ExecutionException | CancellationException e) {
-            throw failure(causeOf(e), false);
+            throw failure(causeOf(e), false, client.store.outage().get(), false);
         }
     }
 
@@ -174,7 +174,7 @@ final class Context {
             future.cancel(false);
             throw e;
         } catch (ExecutionException | CancellationException e) {
-            throw failure(causeOf(e), false);
+            throw failure(causeOf(e), false, client.store.outage().get(), false);
         }
     }
 
@@ -225,7 +225,7 @@ final class Context {
                 throw interrupted(e, write);
             } catch (TimeoutException e) {
                 attempt.cancel(false);
-                throw failure(EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception(), write);
+                throw timeout(write);
             } catch (ExecutionException | CancellationException e) {
                 Throwable cause = causeOf(e);
                 boolean late = deadline - scheduler().nanos() <= Transients.CALL_PAUSE_NANOS;

@@ -33,6 +33,14 @@ public record Store(
 
     /** Returns a store inside this program. */
     public static Store embedded(Services services, Runnable closer) {
-        return new Store(services, false, closer, () -> "");
+        return new Store(services, false, closer, () -> outageOf(services));
+    }
+
+    private static String outageOf(Services services) {
+        try {
+            return services.health().databaseFault().orElse("");
+        } catch (RuntimeException e) {
+            return ""; // the program's own services need not have health checks
+        }
     }
 }

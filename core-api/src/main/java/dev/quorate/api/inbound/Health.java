@@ -114,4 +114,10 @@ public interface Health {
      * @return version such as {@code 3.7.0}; empty if the store has none yet
      */
     String storageVersion();
+
+    /** Returns why this instance cannot use its database; empty if it can, or has none. */
+    @API(status = API.Status.INTERNAL)
+    default Optional<String> databaseFault() {
+        return Optional.empty();
+    }
 }

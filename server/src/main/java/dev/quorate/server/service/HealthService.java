@@ -84,7 +84,8 @@ final class HealthService implements Health {
     }
 
     /** Only the instances of a log in a database lack peer URLs. */
-    private Optional<String> databaseFault() {
+    @Override
+    public Optional<String> databaseFault() {
         return !hasLeader()
                         && membership.members().stream()
                                 .allMatch(one -> one.peerUrls().isEmpty())
