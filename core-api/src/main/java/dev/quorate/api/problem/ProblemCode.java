@@ -59,7 +59,7 @@ public enum ProblemCode {
     DATABASE_UNAVAILABLE(
             "check the database, its synchronous standby and the network; the instance reconnects by itself"),
     DATABASE_UNUSABLE(
-            "wait if a restore is running. Otherwise keep the instances running, save their data with \"quoratectl snapshot save\", and restore the tables from a backup"),
+            "wait if a restore is running. Otherwise keep the instances running, save their data with \"quoratectl snapshot save\" (in an application, with Snapshots.save), and restore the tables from a backup"),
     DATABASE_CORRUPT(
             "keep this instance running until the problem has ended, because it writes new snapshots from its own copy. Check the database's disk, and who else writes to these tables"),
     DATABASE_LOSS(
@@ -67,7 +67,7 @@ public enum ProblemCode {
     DATABASE_CLOCK(
             "correct the clock of the database server. The problem ends when that clock has passed the revision"),
     DATABASE_DIFFERS(
-            "save a snapshot of each instance, compare them, and stop the instances with the wrong data. Start new ones after the others have logged two snapshots"),
+            "save a snapshot of each instance (in an application, with Snapshots.save), compare them, and stop the instances with the wrong data. Start new ones after the others have logged two snapshots"),
     DATABASE_LAG("unless it catches up, give the instance more CPU, and check its network to the database"),
     DATABASE_SIZE(
             "end long transactions and unused replication slots, which hold back vacuum, and check that autovacuum runs. VACUUM FULL then frees the space, but blocks the instances meanwhile"),
@@ -77,7 +77,7 @@ public enum ProblemCode {
     DISK_SLOW("give the member a faster disk, or one of its own"),
     DISK_FULL("enlarge the volume, or free space on it, but delete none of the member's files"),
     DISK_MISSING(
-            "do not stop the member: its writes are no longer durable. Save a snapshot at once, with \"quoratectl snapshot save FILE\" and this member as the endpoint. If the directory was moved, move it back. Otherwise see docs/operators/disaster-recovery.md"),
+            "do not stop the member: its writes are no longer durable. Save a snapshot at once, with \"quoratectl snapshot save FILE\" and this member as the endpoint (in an application, with Snapshots.save). If the directory was moved, move it back. Otherwise see docs/operators/disaster-recovery.md"),
     DISK_REPLACEMENT("enlarge the volume, move other files off it, or save a snapshot elsewhere and delete keys"),
     BACKUP_DIRECTORY("give the member write access, or correct --backup-dir, --backup-url or --backup-key-file"),
     BACKUP_OVERDUE("give all members a writable --backup-dir with free space, or a --backup-url"),
@@ -131,7 +131,7 @@ public enum ProblemCode {
         return "The store has format 1, in which each restart of the database ends all watches, and some restores repeat fencing tokens. "
                 + (outdated
                         ? "It must keep that format while an instance of release 0.0.8 is present."
-                        : "If no instance of release 0.0.8 will start again, upgrade it with sql/postgresql-upgrade-2.sql.");
+                        : "If no instance of release 0.0.8 will start again, upgrade it with sql/postgresql-upgrade-2.sql. The jar quorate-log-postgres has that file as dev/quorate/log/postgres/upgrade-2.sql.");
     }
 
     /** Returns a problem without times, which the list of a member adds. */

@@ -41,6 +41,7 @@ public final class KeyMemory {
 
     private static final String CAUSE = "keys and leases fill their share of the memory";
     private static final String REMEDY = "raise the heap size, or save a snapshot, then delete and compact keys";
+    private static final int EXPIRING_KEYS_MIN = 1000;
     private static final String FULL = CAUSE + "; " + REMEDY;
 
     /** Memory of a key in the index, beside the key itself. */
@@ -100,7 +101,27 @@ public final class KeyMemory {
     /** Returns the cause and the remedy while the share refuses some or all new keys. */
     public Optional<String> problem() {
         boolean full = share.usedBytes() + Math.max(SMALL_BYTES, refusedBytes) > largeBytesMax();
-        return enforced && full ? Optional.of(FULL) : Optional.empty();
+        return enforced && full
+                ? Optional.of(remedyForExpiringKeys("the heap size")
+                        .map(remedy -> CAUSE + "; " + remedy)
+                        .orElse(FULL))
+                : Optional.empty();
+    }
+
+    /** Returns the remedy for a full store if most keys have a lease of their own. The usual one deletes keys. */
+    public Optional<String> remedyForExpiringKeys(String limit) {
+        int empty = lessor.emptyCount();
+        long used = lessor.size() - empty;
+        try {
+            return used > Math.max(EXPIRING_KEYS_MIN, empty)
+                            && 2 * used > store.count(new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY))
+                    ? Optional.of(
+                            "most keys are receipts or other keys with a TTL, so let them expire, and shorten that TTL or raise "
+                                    + limit + ". Delete no receipt, because its write could then be repeated")
+                    : Optional.empty();
+        } catch (StoreReplacedException e) {
+            return Optional.empty();
+        }
     }
 
     /** Returns whether a key was overwritten or deleted after the compact revision. */
@@ -243,7 +264,8 @@ public final class KeyMemory {
             long keys = store.count(new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY));
             int leases = lessor.size();
             return CAUSE + " (" + keys + " keys, " + leases + " leases); "
-                    + (leases > keys ? "revoke unused leases, " : "") + REMEDY;
+                    + remedyForExpiringKeys("the heap size")
+                            .orElse((leases > keys ? "revoke unused leases, " : "") + REMEDY);
         } catch (StoreReplacedException e) {
             return FULL;
         }

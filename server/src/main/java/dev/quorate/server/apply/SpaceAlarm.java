@@ -409,7 +409,11 @@ public final class SpaceAlarm {
         event.addKeyValue("size-bytes", state.engine().sizeOnDisk())
                 .addKeyValue("size-in-use-bytes", state.engine().sizeInUse())
                 .addKeyValue("quota-bytes", state.quota().limitBytes())
-                .addKeyValue("remedy", remedy)
+                .addKeyValue(
+                        "remedy",
+                        settings.sharedLog()
+                                ? remedy + ". An instance defragments and disarms by itself once it has room"
+                                : remedy)
                 .log(message);
     }
 

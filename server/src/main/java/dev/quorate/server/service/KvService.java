@@ -392,9 +392,6 @@ public final class KvService implements Kv {
         /** Smaller writes are not tracked while they are pending: the reserve of the disk covers them. */
         private static final int TRACKED_BYTES_MIN = 16 << 10;
 
-        private static final String FULL =
-                "the store has reached its quota; raise quota-backend-bytes, or save a snapshot and delete keys";
-
         private final Quota quota;
         private final MaintenanceService alarms;
         private final SpaceAlarm spaceAlarm;
@@ -430,7 +427,9 @@ public final class KvService implements Kv {
             }
             return quota.admits(costBytes)
                     ? write.get()
-                    : spaceAlarm.rejectsWrite(costBytes).thenCompose(full -> full ? refuse(FULL) : write.get());
+                    : spaceAlarm
+                            .rejectsWrite(costBytes)
+                            .thenCompose(full -> full ? refuse(alarms.describeFull()) : write.get());
         }
 
         private static <T> CompletableFuture<T> refuse(String reason) {

@@ -155,6 +155,13 @@ public final class MaintenanceService implements Maintenance {
         return refusals.refusal(costBytes, earlierBytes);
     }
 
+    String describeFull() {
+        return "the store has reached its quota; "
+                + keyMemory
+                        .remedyForExpiringKeys("quota-backend-bytes")
+                        .orElse("raise quota-backend-bytes, or save a snapshot and delete keys");
+    }
+
     public boolean isDefragmenting() {
         return defragmentations.isRunning();
     }

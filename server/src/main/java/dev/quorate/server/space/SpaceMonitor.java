@@ -94,7 +94,10 @@ final class SpaceMonitor {
             return "the disk is nearly full; " + ProblemCode.DISK_REPLACEMENT.remedy();
         }
         return hasAlarm()
-                ? "the store or the disk of a member is full; give it more space, or save a snapshot and delete keys"
+                ? "the store or the disk of a member is full; "
+                        + state.keyMemory()
+                                .remedyForExpiringKeys("its quota or disk space")
+                                .orElse("give it more space, or save a snapshot and delete keys")
                 : null;
     }
 

@@ -156,7 +156,7 @@ public final class DatabaseFlags {
     /** Returns an empty text for a setting that applies. */
     private static String whyUnused(Setting setting) {
         if (setting.name().startsWith("backup-")) {
-            return "use the database's backups, or \"quoratectl snapshot save\"";
+            return "use the database's backups, or \"quoratectl snapshot save\" (in an application, with Snapshots.save)";
         }
         return switch (setting.name()) {
             case "socket-reuse-port" -> "";

@@ -6,6 +6,7 @@ import dev.quorate.api.model.AlarmMember;
 import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.problem.StoreSpace;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.ConsensusStatus;
@@ -18,6 +19,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
@@ -83,7 +85,7 @@ public final class MemberProblems {
     /** Adds the checks of an instance whose log is in a database. That log reports its own problems. */
     public static void watchInstance(Member member, Environment environment, LongSupplier freeBytes) {
         MemberProblems checks = new MemberProblems(member, environment);
-        environment.problems().watch(checks::alarms);
+        environment.problems().watch(() -> checks.withOwnRemedies(checks.alarms()));
         checks.watchOwnState(freeBytes, 0);
     }
 
@@ -94,15 +96,37 @@ public final class MemberProblems {
         new SharedSettings(environment.metrics()).show(member, environment);
         SpaceProblems space = new SpaceProblems(
                 member.state(), member.clientCounts()::leaseSources, environment, freeBytes, reserveBytes);
-        list.watch(() -> space.problems().stream().map(this::withOwnRemedy).toList());
+        list.watch(() -> withOwnRemedies(space.problems()));
+    }
+
+    private List<Problem> withOwnRemedies(List<Problem> problems) {
+        boolean instance = member.settings().sharedLog();
+        boolean hasPort = !member.settings().config().clients().listenUrls().isEmpty();
+        return problems.stream()
+                .map(one -> one.withRemedy(
+                        forExpiringKeys(one).orElseGet(() -> instance ? forInstance(one, hasPort) : one.remedy())))
+                .toList();
+    }
+
+    private Optional<String> forExpiringKeys(Problem problem) {
+        boolean quota = ProblemCode.QUOTA_KEYS.is(problem);
+        return quota || ProblemCode.MEMORY_KEYS.is(problem)
+                ? member.state().keyMemory().remedyForExpiringKeys(quota ? "--quota-backend-bytes" : "the heap size")
+                : Optional.empty();
     }
 
     /** Instances share one quota, and reclaim space by themselves. */
-    private Problem withOwnRemedy(Problem problem) {
-        return member.settings().sharedLog() && ProblemCode.QUOTA_KEYS.is(problem)
-                ? problem.withRemedy(
-                        "`quoratectl du` shows what takes the space. Save a snapshot and delete keys, or start an instance with a larger --quota-backend-bytes, which applies to the whole store once each instance has the heap or a storage engine on disk for it")
-                : problem;
+    static String forInstance(Problem problem, boolean hasPort) {
+        String remedy = ProblemCode.QUOTA_KEYS.is(problem)
+                ? "`quoratectl du` shows what takes the space. Save a snapshot and delete keys, or start an instance with a larger --quota-backend-bytes, which applies to the whole store once each instance has the heap or a storage engine on disk for it"
+                : problem.remedy();
+        if (hasPort || !remedy.contains("quoratectl")) {
+            return remedy;
+        }
+        return ProblemCode.QUOTA_FRAGMENTED.is(problem)
+                ? "call services().maintenance().defragment() on this instance, or restart it while the database is healthy"
+                : remedy.replace(" && " + StoreSpace.DEFRAG, "")
+                        + ". This instance has no client port, so run quoratectl against a temporary quorated on the same database (docs/java/spring-production.md#operate-a-store-in-postgresql)";
     }
 
     private long now() {

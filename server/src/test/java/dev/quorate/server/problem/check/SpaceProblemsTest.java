@@ -14,6 +14,7 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.problem.StoreSpace;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.server.app.TestMember;
 import dev.quorate.server.runtime.Environment;
@@ -95,6 +96,19 @@ class SpaceProblemsTest {
                     .asString()
                     .contains(": 12 revisions for 0 keys", "\"/old/\" has about 100 % of the written bytes");
         }
+    }
+
+    @Test
+    void sendsAnInstanceWithoutAPortToATemporaryServerWhichCannotDefragmentIt() {
+        Problem history = ProblemCode.HISTORY_LARGE.of("").withRemedy(StoreSpace.compaction(7));
+        for (Problem one : List.of(history, ProblemCode.ALARMS_NOSPACE.of(""), ProblemCode.QUOTA_KEYS.of(""))) {
+            assertThat(MemberProblems.forInstance(one, false))
+                    .contains("temporary quorated")
+                    .doesNotContain("defrag");
+            assertThat(MemberProblems.forInstance(one, true)).doesNotContain("temporary");
+        }
+        assertThat(MemberProblems.forInstance(ProblemCode.QUOTA_FRAGMENTED.of(""), false))
+                .doesNotContain("quoratectl");
     }
 
     private static void jump(TestMember test, long target) {
