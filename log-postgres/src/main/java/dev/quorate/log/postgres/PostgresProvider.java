@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apiguardian.api.API;
@@ -70,17 +69,27 @@ public final class PostgresProvider implements LogDatabase.Provider {
 
         @Override
         public List<Connector> rotations() {
-            return each(Connector::rotations);
+            return IntStream.range(0, last.connector.rotations().size())
+                    .<Connector>mapToObj(index -> new Rotation(this, index))
+                    .toList();
+        }
+    }
+
+    /** Callers keep the rotations, so these follow the URL too. */
+    private record Rotation(Following source, int index) implements Connector {
+        private Connector current() {
+            List<Connector> all = source.current().rotations();
+            return all.get(index % all.size());
         }
 
-        /** Callers keep the list, so its elements follow the URL too. */
-        private List<Connector> each(Function<Connector, List<Connector>> parts) {
-            return IntStream.range(0, parts.apply(last.connector).size())
-                    .<Connector>mapToObj(index -> () -> {
-                        List<Connector> now = parts.apply(current());
-                        return now.get(index % now.size()).open();
-                    })
-                    .toList();
+        @Override
+        public Connection open() throws SQLException {
+            return current().open();
+        }
+
+        @Override
+        public Connection probe() throws SQLException {
+            return current().probe();
         }
     }
 }

@@ -28,7 +28,7 @@ final class Clients implements AutoCloseable {
     }
 
     SharedLog of(String url) {
-        return add(PostgresDatabase.of(url).connect());
+        return add(new PostgresProvider().of(url, null, "quorate", true).connect());
     }
 
     SharedLog open(SharedLog log) {
