@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -118,7 +117,12 @@ final class JdbcSettings {
         return Stream.concat(parameters.keySet().stream(), other.parameters.keySet().stream())
                 .distinct()
                 .filter(names.asMatchPredicate())
-                .filter(name -> !Objects.equals(parameters.get(name), other.parameters.get(name)))
+                .filter(name -> !effective(name).equals(other.effective(name)))
                 .toList();
+    }
+
+    /** The driver's own data source spells out all defaults. */
+    private String effective(String name) {
+        return parameters.getOrDefault(name, Pools.driverDefault(name));
     }
 }

@@ -56,6 +56,13 @@ final class Pools {
                         unreadable("the settings of a " + source.getClass().getName() + " are unknown to the starter"));
     }
 
+    static String driverDefault(String name) {
+        Class<?> properties = ClassUtils.resolveClassName("org.postgresql.PGProperty", Pools.class.getClassLoader());
+        Object known =
+                ReflectionUtils.invokeMethod(ClassUtils.getMethod(properties, "forName", String.class), null, name);
+        return known == null ? "" : text(known, "DefaultValue");
+    }
+
     private static JdbcSettings readKnown(Object pool) {
         Map<String, String> properties = new TreeMap<>();
         get(pool, "DataSourceProperties", "DbProperties", "ConnectionProperties")

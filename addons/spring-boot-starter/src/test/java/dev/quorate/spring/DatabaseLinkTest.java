@@ -157,8 +157,12 @@ class DatabaseLinkTest {
         };
         computing.setDataSourceClassName("org.postgresql.ds.PGSimpleDataSource");
         computing.addDataSourceProperty("url", URL + "?sslmode=require&user=app");
-        assertThat(following("datasource:", computing).url())
-                .contains("//db.invalid", "/shop?", "sslmode=require", "user=app", "password=token");
+        environment.setProperty("spring.datasource.url", URL + "?sslmode=require");
+        DatabaseLink link = link("datasource:");
+        assertThat(link.url()).as("of an import").contains("password=hunter");
+        beans.registerSingleton("pool", computing);
+        link.follow(beans, false);
+        assertThat(link.url()).contains("//db.invalid", "/shop?", "sslmode=require", "user=app", "password=token");
     }
 
     @Test

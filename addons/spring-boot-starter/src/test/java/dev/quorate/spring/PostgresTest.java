@@ -258,8 +258,10 @@ class PostgresTest {
     void createsTheSchemaAsTheRoleOfThePool() {
         String login = TestPostgres.shared().createRole();
         database.as("postgres").sql("GRANT " + database.user() + " TO " + login);
-        connectedTo(database.as(login), "")
-                .run("--spring.datasource.hikari.connection-init-sql=SET ROLE " + database.user())
+        application(Plain.class)
+                .run(
+                        "--spring.datasource.username=" + login,
+                        "--spring.datasource.hikari.connection-init-sql=SET ROLE " + database.user())
                 .close();
         assertThat(database.sql(OWNER)).isEqualTo(database.user());
     }
