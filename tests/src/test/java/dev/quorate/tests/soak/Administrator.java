@@ -101,9 +101,12 @@ record Administrator(Cluster cluster, Databases databases, History history, Spli
             String toast =
                     database.sql("SELECT reltoastrelid::regclass FROM pg_class WHERE oid = 'quorate.part'::regclass");
             // The first chunk of a snapshot has its position, so no other value begins in the same way.
-            long page = Long.parseLong(database.sql("SELECT (t.ctid::text::point)[0] FROM " + toast
-                    + " t, quorate.part p JOIN quorate.snapshot s USING (id) WHERE s.n = " + row
-                    + " AND p.number = 0 AND chunk_seq = 0 AND chunk_data = substr(p.data, 1, length(chunk_data))"));
+            long value = number("SELECT chunk_id FROM " + toast
+                    + ", quorate.part p JOIN quorate.snapshot s USING (id) WHERE s.n = " + row
+                    + " AND p.number = 0 AND chunk_seq = 0 AND chunk_data = substr(p.data, 1, length(chunk_data))");
+            // The page with most chunks of this part is not shared with the older snapshot.
+            long page = number("SELECT mode() WITHIN GROUP (ORDER BY (ctid::text::point)[0]) FROM " + toast
+                    + " WHERE chunk_id = " + value);
             Path path = Path.of(
                     database.sql("SHOW data_directory"), database.sql("SELECT pg_relation_filepath('" + toast + "')"));
             databases.primary().stop(); // or it would keep the page in its buffers
