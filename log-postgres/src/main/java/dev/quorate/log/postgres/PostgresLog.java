@@ -38,6 +38,7 @@ final class PostgresLog implements SharedLog {
     private final Lane chores;
     private final Lane listener;
     private volatile long storeId;
+    private volatile boolean guessed; // whether it has assumed a dead connection since its last append
     private volatile String wraparound = ""; // the warning of the last append
     private volatile @Nullable Hints hints;
 
@@ -121,6 +122,13 @@ final class PostgresLog implements SharedLog {
             client.incrementAndGet();
             return new SQLException("the connection of an earlier append has died: " + dead, "QW002");
         }
+        // After SET ROLE or a change of the user, the wait is hidden. One guess costs at most one more backend.
+        if (!guessed
+                && !schema.holders(session, own + " AND state IS NULL", client.get())
+                        .isEmpty()) {
+            guessed = true;
+            client.incrementAndGet();
+        }
         String waiting = schema.holders(session, own, client.get());
         return waiting.isEmpty()
                 ? failure
@@ -186,6 +194,7 @@ final class PostgresLog implements SharedLog {
         if (link == null) {
             return tail(result, layout, rows, 0);
         }
+        guessed = false;
         long own = result.getLong("head");
         if (own == known.row() + rows.size() + 1) {
             Bytes stored = layout.stamps() ? stamped(data, result.getLong("clock")) : data;

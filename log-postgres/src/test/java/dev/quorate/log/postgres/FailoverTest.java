@@ -116,6 +116,21 @@ class FailoverTest {
     }
 
     @Test
+    void assumesADeadConnectionOnceIfItCannotSeeWhatItsBackendWaitsFor() {
+        Database member = database.as(server.createRole());
+        server.admin().sql("GRANT " + database.user() + " TO " + member.user());
+        member.sql("ALTER ROLE CURRENT_USER SET role = " + database.user());
+        SharedLog log = clients.open(PostgresDatabase.of(member.url()).connect(2000));
+        requireAnAbsentStandby();
+        for (int i = 0; i < 6; i++) {
+            failure(Kind.UNAVAILABLE, append(log));
+        }
+
+        assertThat(server.admin().sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"))
+                .isEqualTo("2");
+    }
+
+    @Test
     void leavesADeposedPrimaryAndDoesNotReturnAfterItsRestart() {
         try (TestPostgres standby = server.standby(true)) {
             String url = database.at(standby.port()).url().replace("@", "@127.0.0.1:" + server.port() + ",")

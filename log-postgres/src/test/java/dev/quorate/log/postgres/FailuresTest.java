@@ -66,9 +66,9 @@ class FailuresTest {
     @Test
     @Tag("slow")
     void continuesThroughAWraparoundWarningButNotThroughAnUnknownOne() {
-        try (TestPostgres server = TestPostgres.newest("max_prepared_transactions = 1")) {
+        try (TestPostgres server = TestPostgres.newest("wal_level = logical")) {
             Database database = server.createDatabase();
-            database.sql("BEGIN; SELECT txid_current(); PREPARE TRANSACTION 'forgotten'");
+            server.admin().sql("SELECT pg_create_logical_replication_slot('forgotten', 'pgoutput')");
             server.skipTransactions();
             SharedLog log = clients.open(database);
             assertThat(await(append(log)).appended()).isOne();
