@@ -73,7 +73,7 @@ public final class MemberProblems {
                     "it runs with --force-new-cluster, which removes all other members at each startup")));
         }
         list.watch(checks::raft);
-        list.watch(checks::alarms);
+        list.watch(() -> checks.withOwnRemedies(checks.alarms()));
         LaggingFollowers lag = new LaggingFollowers(checks::followers, environment.clock());
         list.watch(lag::problems, lag);
         checks.watchOwnState(freeBytes, reserveBytes);
@@ -103,8 +103,8 @@ public final class MemberProblems {
         boolean instance = member.settings().sharedLog();
         boolean hasPort = !member.settings().config().clients().listenUrls().isEmpty();
         return problems.stream()
-                .map(one -> one.withRemedy(
-                        forExpiringKeys(one).orElseGet(() -> instance ? forInstance(one, hasPort) : one.remedy())))
+                .map(one -> one.withRemedy(forExpiringKeys(one)
+                        .orElseGet(() -> instance ? forInstance(one, hasPort) : forMember(one, hasPort))))
                 .toList();
     }
 
@@ -113,6 +113,13 @@ public final class MemberProblems {
         return quota || ProblemCode.MEMORY_KEYS.is(problem)
                 ? member.state().keyMemory().remedyForExpiringKeys(quota ? "--quota-backend-bytes" : "the heap size")
                 : Optional.empty();
+    }
+
+    static String forMember(Problem problem, boolean hasPort) {
+        return hasPort || !problem.remedy().contains("quoratectl")
+                ? problem.remedy()
+                : problem.remedy()
+                        + ". This member has no client port, so make these calls through its services(), or set listen-client-urls";
     }
 
     /** Instances share one quota, and reclaim space by themselves. */

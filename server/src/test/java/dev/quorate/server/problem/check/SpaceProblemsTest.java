@@ -111,6 +111,13 @@ class SpaceProblemsTest {
                 .doesNotContain("quoratectl");
     }
 
+    @Test
+    void sendsAMemberWithoutAPortToItsServices() {
+        Problem history = ProblemCode.HISTORY_LARGE.of("").withRemedy(StoreSpace.compaction(7));
+        assertThat(MemberProblems.forMember(history, false)).contains("services()", "listen-client-urls");
+        assertThat(MemberProblems.forMember(history, true)).isEqualTo(history.remedy());
+    }
+
     private static void jump(TestMember test, long target) {
         var state = test.member.state();
         WriteBatch batch = new WriteBatch();
