@@ -10,8 +10,9 @@ import java.util.HexFormat;
  * those of format 1 never change.
  */
 final class Salvage {
-    /** The SQLSTATEs of corrupt data, a corrupt index and an I/O error. */
-    static final String UNREADABLE = "XX00[12]|58030";
+    /** Corrupt data or indexes, I/O errors, missing files, and what a corrupt row causes without checksums. */
+    static final String UNREADABLE =
+            "XX00[12]|58030|XX000 invalid memory alloc|(XX000|58P01) .*@(SlruReportIOError|mdopenfork|_mdfd_getseg)";
 
     static final String REMEDY =
             "check the database's disk, and keep all running instances up: if their leader can write, it replaces corrupt data at its next check. Otherwise see \"Corrupt tables\" in docs/operators/postgresql.md";
@@ -33,12 +34,14 @@ final class Salvage {
                 INTO kept FROM (SELECT * FROM "quorate".snapshot ORDER BY n DESC LIMIT 2) newest;
               IF kept.safe IS NOT FALSE THEN
                 DELETE FROM "quorate".snapshot WHERE n < kept.older;
-                FOR one IN SELECT id, number FROM "quorate".part WHERE id <> ALL (kept.ids) LOOP BEGIN
+                BEGIN FOR one IN SELECT id, number FROM "quorate".part WHERE id <> ALL (kept.ids) LOOP BEGIN
                   DELETE FROM "quorate".part WHERE id = one.id AND number = one.number;
                   done := done + 1;
                   EXIT WHEN done = 4;
-                EXCEPTION WHEN data_corrupted OR index_corrupted OR io_error THEN fault := SQLERRM;
+                EXCEPTION WHEN internal_error OR system_error THEN fault := SQLERRM;
                 END; END LOOP;
+                EXCEPTION WHEN internal_error OR system_error THEN fault := SQLERRM; done := 0;
+                END;
                 IF kept.count = 2 THEN BEGIN
                   SELECT min(n) INTO first_row FROM "quorate".log;
                   SELECT max(n) INTO reached FROM (SELECT n, sum(length(data)) OVER (ORDER BY n) - length(data) AS before
@@ -47,7 +50,7 @@ final class Salvage {
                   DELETE FROM "quorate".durable WHERE n <= reached;
                   DELETE FROM "quorate".log WHERE n BETWEEN first_row AND reached;
                   done := done + FOUND::int;
-                EXCEPTION WHEN data_corrupted OR index_corrupted OR io_error THEN fault := SQLERRM;
+                EXCEPTION WHEN internal_error OR system_error THEN fault := SQLERRM;
                 END; END IF;
               END IF;
               COMMIT;
@@ -58,7 +61,7 @@ final class Salvage {
 
     /** Throws the failure again, unless an unreadable page has caused it. */
     static void requireUnreadable(SQLException failure) throws SQLException {
-        if (!String.valueOf(failure.getSQLState()).matches(UNREADABLE)) {
+        if (!Failures.of(failure).remedy().equals(REMEDY)) {
             throw failure;
         }
     }

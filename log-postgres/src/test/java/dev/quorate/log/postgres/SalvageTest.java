@@ -15,16 +15,21 @@ import dev.quorate.raft.spi.SharedLog.StoredSnapshot;
 import dev.quorate.raft.spi.SharedLogException.Kind;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables with a page that fails its checksum. */
 @Tag("slow")
 class SalvageTest {
+    private static final String TOAST = "(SELECT reltoastrelid FROM pg_class WHERE oid = 'quorate.part'::regclass)";
+
     @AutoClose
     private static final TestPostgres SERVER = TestPostgres.newest();
 
@@ -36,6 +41,16 @@ class SalvageTest {
 
     /** Stores 41 rows and a snapshot at each tenth, and damages the first page of a relation. */
     private SharedLog damage(int format, String relation) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(fillAndStop(format, relation), "rw")) {
+            file.seek(7000);
+            file.writeLong(-1);
+        }
+        SERVER.start();
+        return clients.open(database);
+    }
+
+    /** Returns the relation's file. */
+    private String fillAndStop(int format, String relation) {
         database.createStore(format);
         SharedLog log = clients.open(database);
         String identity = Clients.identity(log);
@@ -53,12 +68,7 @@ class SalvageTest {
                 + database.sql("SELECT pg_relation_filepath(" + relation + ")");
         log.close();
         SERVER.stop();
-        try (RandomAccessFile file = new RandomAccessFile(path, "rw")) {
-            file.seek(7000);
-            file.writeLong(-1);
-        }
-        SERVER.start();
-        return clients.open(database);
+        return path;
     }
 
     private void pruneAllButTheDamage(SharedLog log, long keptRow) {
@@ -74,13 +84,30 @@ class SalvageTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void prunesAroundAnUnreadablePart(int format) throws IOException {
-        SharedLog log = damage(format, "(SELECT reltoastrelid FROM pg_class WHERE oid = 'quorate.part'::regclass)");
+        SharedLog log = damage(format, TOAST);
         assertThat(failure(Kind.UNUSABLE, log.part(10, 0))).contains("invalid page");
         pruneAllButTheDamage(log, 25);
         assertThat(database.sql("SELECT min(n) FROM quorate.log")).isEqualTo("25");
         pruneAllButTheDamage(log, 41);
         assertThat(database.sql("SELECT array_agg(id ORDER BY id) FROM quorate.part"))
                 .isEqualTo("{10,30,40}");
+    }
+
+    @Test
+    void truncatesTheLogIfPartsCannotBeListed() throws IOException {
+        database.createStore(2);
+        database.sql("INSERT INTO quorate.part SELECT 1, generate_series(1, 300), ''"); // they fill the first page
+        pruneAllButTheDamage(damage(2, "'quorate.part'"), 41);
+        assertThat(database.sql("SELECT min(n) FROM quorate.log")).isEqualTo("30");
+    }
+
+    @Test
+    void takesAMissingFileForCorruption() throws IOException {
+        Files.delete(Path.of(fillAndStop(2, TOAST)));
+        SERVER.start();
+        SharedLog log = clients.open(database);
+        assertThat(failure(Kind.UNUSABLE, log.part(10, 0))).contains("could not open file", "disk");
+        assertThat(await(log.prune(Clients.identity(log), 41))).isEqualTo(Pruned.SOME);
     }
 
     @ParameterizedTest
