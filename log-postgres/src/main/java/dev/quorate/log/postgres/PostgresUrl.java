@@ -57,8 +57,7 @@ final class PostgresUrl {
 
     /** Settings that must not be dropped, even from a JDBC URL, because the connection would be less secure. */
     private static final Pattern PROTECTIVE =
-            Pattern.compile("(?i)(sslcrl|sslcrldir|require_?auth)=.+|ssl_min_protocol_version=TLSv1.3"
-                    + "|channel_?binding=require|ssl[_-]?mode=verify.*");
+            Pattern.compile("(?i)(sslcrl|sslcrldir|require_?auth)=.+|channel_?binding=require|ssl[_-]?mode=verify.*");
 
     /** The environment variables of libpq 18, except the three that the driver reads. */
     private static final Pattern VARIABLES = Pattern.compile(
@@ -128,12 +127,13 @@ final class PostgresUrl {
 
     private void readParameters(String query) {
         boolean mayBeSecret = query.contains("@");
-        for (String parameter : query.split("&", -1)) {
+        List<String> parameters = List.of(query.split("&", -1));
+        for (String parameter : parameters) {
             String[] pair = parameter.split("=", 2);
             String key = RENAMED.getOrDefault(pair[0], pair[0]);
             String value = pair.length == 2 && !parameter.equals("ssl=") ? pair[1] : "true";
             checkSessionSetting(parameter);
-            if (parameter.isEmpty()
+            if (parameter.matches("(?i)(ssl_min_protocol_version=TLSv1\\.2)?") // which is the JDK's minimum
                     || IGNORED.matcher(key).matches()
                     || (pair[0].startsWith("fallback_") && properties.containsKey(key))) {
                 continue;
@@ -142,11 +142,15 @@ final class PostgresUrl {
             if (known == null && parameter.matches("(?i)requiressl=1|ssl[_-]?mode=required?")) {
                 properties.setProperty("requiressl", "1"); // the driver would drop these spellings
                 continue;
+            } else if (parameter.equalsIgnoreCase(TlsSockets.MINIMUM + "=TLSv1.3")) {
+                properties.setProperty(TlsSockets.MINIMUM, "TLSv1.3");
+                continue;
             }
             // The driver passes unknown parameters to its plugins.
             if (known == null && !key.matches("host|port|dbname")) {
                 boolean familiar = LIBPQ.matcher(pair[0]).matches() || key.matches("(?i)ssl[_-]?mode");
-                if (!jdbc || PROTECTIVE.matcher(parameter).matches()) {
+                boolean redundant = parameters.contains("sslmode=" + value);
+                if (!jdbc || (PROTECTIVE.matcher(parameter).matches() && !redundant)) {
                     throw invalid("has an unsupported parameter" + (mayBeSecret && !familiar ? "" : ", " + pair[0]));
                 } else if (familiar) {
                     warnings.add(pair[0] + " in the database URL is ignored, because the driver does not know it");
@@ -159,9 +163,6 @@ final class PostgresUrl {
                 throw new IllegalArgumentException(
                         "in the database URL, " + pair[0] + " must be one of " + String.join(", ", choices));
             }
-            if (parameter.matches("dbname=|user=|host=") && properties.containsKey(key) && !jdbc) {
-                throw invalid("has an empty parameter " + key + ", which contradicts its first part");
-            }
             if (value.matches("(?i).*[?; ]password=.*")) {
                 throw invalid("has parameters that are not separated by &");
             }
@@ -172,6 +173,20 @@ final class PostgresUrl {
             }
             set(key, parameter.matches("connect_timeout=-\\d+") ? "0" : value, jdbc);
             mayBeSecret |= key.endsWith("password");
+        }
+        checkDefault(parameters, "host", "");
+        checkDefault(parameters, "user", System.getProperty("user.name"));
+        checkDefault(parameters, "dbname", properties.getProperty("user", System.getProperty("user.name")));
+    }
+
+    /** For an empty parameter, libpq uses its default, whereas an existing store is where the earlier value leads. */
+    private void checkDefault(List<String> parameters, String key, String standard) {
+        String last =
+                parameters.stream().filter(each -> each.startsWith(key + "=")).reduce("", (a, b) -> b);
+        if (!jdbc
+                && last.equals(key + "=")
+                && !properties.getProperty(key, standard).equals(standard)) {
+            throw invalid("has an empty parameter " + key + ", which contradicts its first part");
         }
     }
 

@@ -33,7 +33,7 @@ record TlsParameters(Properties parameters, boolean jdbc, Map<String, String> en
             parameters.setProperty("sslmode", mode);
         }
         boolean verifies = mode.startsWith("verify");
-        if (system && !verifies) {
+        if (system && mode.matches("allow|prefer")) {
             throw new IllegalArgumentException("in the database URL, sslrootcert=system needs sslmode=verify-full");
         } else if (named != null && !verifies && !custom) {
             warnings.add("sslrootcert has no effect with sslmode=" + mode
@@ -57,6 +57,15 @@ record TlsParameters(Properties parameters, boolean jdbc, Map<String, String> en
         } else if (system) {
             parameters.remove("sslrootcert");
             parameters.putIfAbsent("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
+        }
+        if (parameters.containsKey(TlsSockets.MINIMUM)) {
+            if (!driverSeesFactory()) {
+                throw new IllegalArgumentException("in the database URL, " + TlsSockets.MINIMUM
+                        + " needs the driver among the application's own libraries; set it in PostgreSQL instead");
+            }
+            parameters.setProperty(
+                    TlsSockets.INNER, parameters.getProperty("sslfactory", "org.postgresql.ssl.LibPQFactory"));
+            parameters.setProperty("sslfactory", TlsSockets.class.getName());
         }
     }
 

@@ -31,12 +31,14 @@ import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.callback.PasswordCallback;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.core.SocketFactoryFactory;
 import org.postgresql.jdbc.SslMode;
 import org.postgresql.ssl.LazyKeyManager;
 import org.postgresql.ssl.NonValidatingFactory;
@@ -50,10 +52,38 @@ import org.postgresql.util.PSQLException;
  */
 @API(status = API.Status.INTERNAL)
 public final class TlsSockets extends WrappedFactory {
+    static final String MINIMUM = "ssl_min_protocol_version";
+
+    /** The parameter that names another factory, whose sockets this one only restricts to TLS 1.3. */
+    static final String INNER = "quorate.sslfactory";
+
     private static final String ALIAS = "user"; // which the driver requires in PKCS #12
+
+    private final boolean restricts;
 
     /** Called by the driver, with the parameters that {@link TlsParameters} has completed. */
     public TlsSockets(Properties parameters) throws GeneralSecurityException, IOException, PSQLException {
+        restricts = parameters.getProperty(INNER) != null;
+        if (restricts) {
+            Properties inner = (Properties) parameters.clone();
+            inner.put("sslfactory", inner.remove(INNER));
+            factory = SocketFactoryFactory.getSslSocketFactory(inner);
+        } else {
+            factory = context(parameters).getSocketFactory();
+        }
+    }
+
+    @Override
+    public Socket createSocket(Socket plain, String host, int port, boolean autoClose) throws IOException {
+        SSLSocket socket = (SSLSocket) super.createSocket(plain, host, port, autoClose);
+        if (restricts) {
+            socket.setEnabledProtocols(new String[] {"TLSv1.3"});
+        }
+        return socket;
+    }
+
+    private static SSLContext context(Properties parameters)
+            throws GeneralSecurityException, IOException, PSQLException {
         String authorities = parameters.getProperty("sslrootcert", "");
         boolean system = authorities.equals("system");
         TrustManager[] trust = null; // the JVM's
@@ -84,7 +114,7 @@ public final class TlsSockets extends WrappedFactory {
         }
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys, trust, null);
-        factory = context.getSocketFactory();
+        return context;
     }
 
     private static TrustManager[] trusting(X509Certificate... authorities) throws GeneralSecurityException {

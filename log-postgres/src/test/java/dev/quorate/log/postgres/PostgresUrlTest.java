@@ -41,6 +41,11 @@ class PostgresUrlTest {
             jdbc:postgresql://db/x?sslMode=require              | db:5432/x          | sslmode=require
             postgres://db/x?requiressl=1&sslrootcert=a          | db:5432/x          | sslmode=verify-ca
             postgres://db/x?connect_timeout=-1                  | db:5432/x          | connectTimeout=0
+            postgres://app@db/app?dbname=                       | db:5432/app        | user=app
+            postgres://db/x?dbname=&user=a&user=&dbname=y&user=b | db:5432/y         | user=b
+            jdbc:postgresql://db/x?sslrootcert=system&sslmode=disable | db:5432/x    | sslmode=disable
+            jdbc:postgresql://db/x?sslMode=verify-ca&sslmode=verify-ca | db:5432/x   | sslmode=verify-ca
+            postgres://a@db/x?ssl_min_protocol_version=TLSv1.2  | db:5432/x          | user=a
             jdbc:postgresql:shop?cloudSqlInstance=a:b           | localhost:5432/shop | cloudSqlInstance=a:b
             """)
     void readsUrlsAsPeoplePasteThem(String text, String address, String property) {

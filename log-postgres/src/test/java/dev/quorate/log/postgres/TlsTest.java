@@ -107,6 +107,31 @@ class TlsTest {
     }
 
     @Test
+    void enforcesAMinimumOfTls13WithEachFactory() throws SQLException {
+        String minimum = "&ssl_min_protocol_version=TLSv1.3";
+        String jdbc = server.admin().jdbcUrl() + "&sslmode=require";
+        List<String> urls = List.of(
+                jdbc,
+                jdbc + "&sslfactory=org.postgresql.ssl.NonValidatingFactory",
+                server.admin().url() + "?sslmode=verify-full&sslrootcert=~ca.crt");
+        for (String url : urls) {
+            assertThat(login(url + minimum, folder)).isEqualTo("TLS");
+        }
+        assertThat(login(jdbc + minimum + "&sslrootcert=system", folder)).contains("PKIX");
+        assertThat(login(jdbc + minimum + "&sslmode=verify-ca&sslrootcert=~other.crt", folder))
+                .contains("PKIX");
+        server.set("ssl_max_protocol_version", "TLSv1.2");
+        try {
+            for (String url : urls) {
+                assertThat(login(url, folder)).isEqualTo("TLS");
+                assertThat(login(url + minimum, folder)).startsWith("REJECTED").contains("protocol_version");
+            }
+        } finally {
+            server.set("ssl_max_protocol_version", "");
+        }
+    }
+
+    @Test
     void checksTheHostNameOnlyForVerifyFull() throws SQLException {
         String url = server.admin().url().replace("127.0.0.1", "localhost") + "?sslrootcert=~ca.crt&sslmode=";
         assertThat(login(url + "verify-ca", folder)).isEqualTo("TLS");
