@@ -4,6 +4,8 @@ package dev.quorate.spring;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.logging.Filter;
+import java.util.logging.Logger;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
@@ -114,7 +116,18 @@ final class ConfigStartup implements ApplicationListener<SpringApplicationEvent>
             return false;
         }
         sources.processed(environment, processors);
-        imported = new ImportedStore(places, sources, environment, parent.get());
+        Logger database = Logger.getLogger("dev.quorate.log.postgres.PostgresDatabase");
+        Filter former = database.getFilter();
+        database.setFilter(
+                warning -> { // Boot would drop it, because logging is not yet initialized
+                    log.warn(warning.getMessage());
+                    return false;
+                });
+        try {
+            imported = new ImportedStore(places, sources, environment, parent.get());
+        } finally {
+            database.setFilter(former);
+        }
         imported.load(environment, log);
         return true;
     }

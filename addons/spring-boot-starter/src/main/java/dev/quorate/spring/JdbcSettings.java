@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 
 /** How a pool or the store connects to PostgreSQL. Not thread-safe. */
 final class JdbcSettings {
-    static final Pattern TLS = Pattern.compile("ssl.+|channelBinding|gssEncMode|pemKeyAlgorithm");
+    /** Only the driver's own names, because a pool ignores the others. */
+    static final Pattern TLS = Pattern.compile("ssl(mode|cert|key|rootcert|password(callback)?|factory(arg)?"
+            + "|hostnameverifier|Negotiation|ResponseTimeout)|channelBinding|gssEncMode|pemKeyAlgorithm");
+
     static final Pattern ROUTE = Pattern.compile(DatabaseUrl.ADDRESS + "|socketFactory.*|cloudSqlInstance");
 
     /** Drivers that pass the rest of their URL to pgjdbc. */
@@ -42,17 +45,26 @@ final class JdbcSettings {
         String[] parts = url.strip().replaceFirst(WRAPPERS, "jdbc:").split("\\?", 2);
         address = parts[0];
         parameters.putAll(properties);
+        if (address.matches(".*//[^:@].*@.*")) {
+            parameters.put(
+                    "user",
+                    decode(address.replaceFirst(".*?//([^:]*)(:.*)?@.*", "$1").replace("+", "%2B")));
+        }
         for (String parameter : parts.length == 2 ? parts[1].split("&", -1) : new String[0]) {
-            String[] pair = parameter.replaceAll("%(?!\\p{XDigit}{2})", "%25").split("=", 2);
+            String[] pair = parameter.split("=", 2);
             parameters.put(
                     pair[0].replace("channel_binding", "channelBinding").replace("gssencmode", "gssEncMode"),
-                    pair.length == 2 ? URLDecoder.decode(pair[1], StandardCharsets.UTF_8) : "");
+                    pair.length == 2 ? decode(pair[1]) : "");
         }
         if (parameters.getOrDefault("ssl", "false").matches("(?i)(true)?")
                 || get("sslrootcert").equals("system")) {
             parameters.putIfAbsent("sslmode", "verify-full");
         }
         selectsSchema = !get("currentSchema").isEmpty() || get("options").matches("(?is).*search[_-]path.*");
+    }
+
+    private static String decode(String text) {
+        return URLDecoder.decode(text.replaceAll("%(?!\\p{XDigit}{2})", "%25"), StandardCharsets.UTF_8);
     }
 
     String get(String name) {
@@ -106,7 +118,7 @@ final class JdbcSettings {
         if (!hasDatabaseOf(other)) {
             return List.of("the server or database");
         }
-        List<String> names = new ArrayList<>(differences(other, Pattern.compile(TLS + "|user")));
+        List<String> names = new ArrayList<>(differences(other, Pattern.compile(TLS + "|ssl.+|requireAuth|user")));
         if (!options().equals(other.options())) {
             names.add("the role or options");
         }

@@ -2,6 +2,7 @@
 package dev.quorate.spring;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.sql.Wrapper;
 import java.util.Collection;
@@ -32,6 +33,11 @@ final class Pools {
     private static final List<String> VARYING =
             List.of(SPRING + "lookup.AbstractRoutingDataSource", SPRING + "UserCredentialsDataSourceAdapter");
 
+    /** The pools, and the libraries whose wrappers only observe or delay a connection. */
+    private static final String TRANSPARENT =
+            "(org.(springframework|apache|postgresql)|com.(zaxxer|p6spy|github.gavlyukovskiy)"
+                    + "|net.(ttddyy|sf.log4jdbc)|io.opentelemetry)\\..*";
+
     private Pools() {}
 
     /** Returns the settings that Boot will give its pool. */
@@ -49,11 +55,20 @@ final class Pools {
         if (unwrap(source, VARYING).isPresent()) {
             return unreadable("it chooses the database or the user for each call");
         }
-        return unwrap(source, KNOWN)
-                .map(pool -> readKnown(get(pool, "PoolProperties").orElse(pool)))
-                .or(() -> get(source, "TargetDataSource").map(Pools::read))
+        JdbcSettings settings = get(source, "TargetDataSource")
+                .map(Pools::read)
+                .or(() -> unwrap(source, KNOWN)
+                        .map(pool -> readKnown(get(pool, "PoolProperties").orElse(pool))))
                 .orElseGet(() ->
                         unreadable("the settings of a " + source.getClass().getName() + " are unknown to the starter"));
+        Method connect = ReflectionUtils.findMethod(ClassUtils.getUserClass(source), "getConnection");
+        if (connect != null && settings.obstacles.isEmpty() && !Proxy.isProxyClass(source.getClass())) {
+            String owner = connect.getDeclaringClass().getName();
+            if (!owner.matches(TRANSPARENT)) {
+                settings.obstacles.add(owner + " has its own getConnection, which may change the login or role");
+            }
+        }
+        return settings;
     }
 
     static String driverDefault(String name) {

@@ -14,7 +14,7 @@ final class QuorateSettingsException extends RuntimeException {
                 file:data                       a member in this process, with a data directory
                 mem:                            a member in memory, which no other process shares; for tests
 
-            In YAML, write "mem:" with the quotes.""";
+            In YAML, write "datasource:" and "mem:" with the quotes.""";
 
     final String action;
 

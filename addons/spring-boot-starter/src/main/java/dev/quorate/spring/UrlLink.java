@@ -4,6 +4,7 @@ package dev.quorate.spring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -23,6 +24,7 @@ final class UrlLink implements DatabaseLink {
     private final JdbcSettings own; // without the parameters of spring.datasource.url
     private volatile boolean followsLogin;
     private volatile @Nullable DataSource bean;
+    private volatile @Nullable String last; // null until the store is opened
 
     UrlLink(QuorateProperties properties, Environment environment) {
         String written = properties.url().strip();
@@ -58,12 +60,19 @@ final class UrlLink implements DatabaseLink {
         if (!user.isEmpty() && !user.equals(pool.get("user"))) {
             followsLogin = false; // the pool's user may have no access to an existing store
         }
+        String opened = last;
         bean = found;
+        JdbcSettings next = new JdbcSettings(url(), Map.of());
+        List<String> late = opened == null ? List.of() : new JdbcSettings(opened, Map.of()).differences(next);
+        if (!late.isEmpty()) {
+            warn("has started first, so its open connections differ from the DataSource bean in "
+                    + String.join(", ", late));
+        }
         if (!pool.obstacles.isEmpty()) {
             warn("may connect differently from the DataSource bean: " + String.join("; ", pool.obstacles));
             return;
         }
-        List<String> differences = new ArrayList<>(new JdbcSettings(url(), Map.of()).differences(pool));
+        List<String> differences = new ArrayList<>(next.differences(pool));
         if (pool.selectsSchema && own.get("database-schema").isEmpty()) {
             differences.add("the schema (without database-schema, all applications in a database share one store)");
         }
@@ -82,16 +91,20 @@ final class UrlLink implements DatabaseLink {
     public String url() {
         DataSource source = bean;
         JdbcSettings pool = source == null ? null : Pools.read(source);
-        if (pool == null || !pool.hasDatabaseOf(initial)) {
-            return url;
-        }
+        String next =
+                pool != null && pool.hasDatabaseOf(initial) ? following(pool) : Objects.requireNonNullElse(last, url);
+        last = next;
+        return next;
+    }
+
+    private String following(JdbcSettings pool) {
         boolean followsTls = own.parameters.containsKey("sslmode")
                 ? pool.strength() == initial.strength()
                 : pool.strength() >= initial.strength();
         Map<String, String> taken = new TreeMap<>();
         pool.parameters.forEach((name, value) -> {
             boolean follows = JdbcSettings.TLS.matcher(name).matches()
-                    ? followsTls && !own.parameters.containsKey(name) && !mayWeaken(name, value)
+                    ? followsTls && !own.parameters.containsKey(name) && !mayHarm(name, pool)
                     : followsLogin && name.matches("user|password");
             if (follows && !value.equals(initial.get(name))) {
                 taken.put(name, value);
@@ -100,11 +113,14 @@ final class UrlLink implements DatabaseLink {
         return DatabaseUrl.append(url, taken); // the last value of a parameter counts
     }
 
-    private boolean mayWeaken(String name, String value) {
+    /** Returns whether a setting may weaken TLS, or take effect although the pool ignores it. */
+    private boolean mayHarm(String name, JdbcSettings pool) {
+        boolean libpq = !initial.address.matches("(?is)jdbc:.*"); // whose sslmode=require verifies if there is a CA
         return switch (name) {
-            case "channelBinding", "gssEncMode" -> !value.equals("require");
+            case "channelBinding", "gssEncMode" -> !pool.get(name).equals("require");
+            case "sslrootcert" -> libpq && !pool.get("sslmode").matches("(?i)verify.*");
             case "sslfactory", "sslfactoryarg", "sslhostnameverifier" ->
-                initial.get("sslmode").matches("(?i)verify.*")
+                initial.get("sslmode").matches(libpq ? "(?i)verify.*|require" : "(?i)verify.*")
                         || Stream.of("sslrootcert", "sslfactory").anyMatch(initial.parameters::containsKey);
             default -> false;
         };

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -166,6 +168,22 @@ class DatabaseLinkTest {
     }
 
     @Test
+    void rejectsCodeThatMayChangeEachConnection(CapturedOutput output) {
+        DataSource own = new DelegatingDataSource(pool) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return getConnection("tenant", "token");
+            }
+        };
+        for (DataSource bean : List.of(own, new DelegatingDataSource(own))) {
+            assertThatThrownBy(() -> following("datasource:", bean)).hasMessageContaining("own getConnection");
+        }
+        pool.setJdbcUrl(URL + "?sslmode=require");
+        assertThat(parameters(following("~", own))).containsEntry("sslmode", "require");
+        assertThat(output.getAll()).contains("own getConnection");
+    }
+
+    @Test
     void choosesABeanByItsName() {
         beans.registerSingleton("other", new DriverManagerDataSource(URL + "2"));
         assertThat(following("datasource:other", pool).url()).isEqualTo(URL + "2");
@@ -199,12 +217,17 @@ class DatabaseLinkTest {
     @CsvSource(delimiter = '|', textBlock = """
             ~                                  | ?sslmode=verify-full     | sslmode        | verify-full |
             postgres://DB.invalid:5432/shop    | ?ssl=true                | sslmode        | verify-full |
+            postgres://app:own@db.invalid/shop | ?ssl=true                | password       |             |
             ~?sslmode=verify-full              | ?ssl&sslrootcert=ca      | sslrootcert    | ca          |
             ~                                  | ?sslmode=disable         | sslmode        |             | sslmode
             ~                                  | ?channelBinding=disable  | channelBinding |             | channelBinding
             ~?sslmode=require                  | ?sslmode=verify-full     | sslmode        | require     | sslmode
             ~?ssl=true                         | ?sslmode=require         | sslmode        | verify-full | sslmode
             ~?ssl=true                         | ?ssl&sslfactory=TrustAll | sslfactory     |             | sslfactory
+            postgres://db.invalid/shop?sslmode=require | ?sslmode=require&sslfactory=Any | sslfactory | | sslfactory
+            postgres://db.invalid/shop         | ?sslmode=require&sslrootcert=unused | sslrootcert | | sslrootcert
+            postgres://db.invalid/shop         | ?sslEnabled=true         | sslEnabled     |             | sslEnabled
+            ~                                  | ?requireAuth=gss         | requireAuth    |             | requireAuth
             ~                                  | ?user=other              | user           | app         | user
             ~                                  | ?options=-c+role=a       | options        |             | the role
             ~                                  | 2?password=other         | password       | hunter      | the server
@@ -220,6 +243,24 @@ class DatabaseLinkTest {
                     .contains("DataSource bean in " + warning)
                     .doesNotContain("hunter");
         }
+    }
+
+    @Test
+    void aUrlKeepsItsTlsAndPasswordWhenThePoolMovesAway() {
+        DatabaseLink link = following("~", with(pool, "jdbc-url=~?sslmode=verify-full, password=second"));
+        String before = link.url();
+        pool.setJdbcUrl(URL + "2");
+        assertThat(link.url()).isEqualTo(before).contains("verify-full", "second");
+    }
+
+    @Test
+    void aUrlWarnsIfItHasConnectedWithoutTheTlsOfTheBean(CapturedOutput output) {
+        DatabaseLink link = link("~");
+        assertThat(link.url()).as("of an import").doesNotContain("sslmode");
+        beans.registerSingleton("pool", with(pool, "jdbc-url=~?sslmode=verify-full"));
+        link.follow(beans, false);
+        assertThat(link.url()).contains("verify-full");
+        assertThat(output.getAll()).contains("open connections differ from the DataSource bean in sslmode");
     }
 
     @ParameterizedTest

@@ -37,6 +37,7 @@ import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfigu
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -113,6 +114,14 @@ class PostgresTest {
                         "quorate.time-limit=2m",
                         "quorate.ttl=1h",
                         "quorate.shedlock.enabled=true");
+    }
+
+    @Test
+    void anImportLogsTheWarningsOfItsUrl(CapturedOutput output) {
+        LoggingSystem.get(getClass().getClassLoader()).cleanUp(); // as in a new JVM
+        start(IMPORT, "--spring.datasource.hikari.data-source-properties.sslrootcert=unused")
+                .close();
+        assertThat(output.getAll()).contains("sslrootcert has no effect");
     }
 
     private void addTheShippedFiles() throws IOException {
