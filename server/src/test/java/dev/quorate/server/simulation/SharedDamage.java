@@ -5,9 +5,11 @@ import static dev.quorate.server.simulation.SharedSimulation.SECOND;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.raft.spi.FakeDatabase.Tables;
 import dev.quorate.raft.spi.SharedLog.Position;
 import dev.quorate.raft.spi.SharedLog.Row;
 import dev.quorate.raft.spi.SharedLog.StoredSnapshot;
+import dev.quorate.server.shared.log.Fields;
 import java.util.List;
 import java.util.Objects;
 
@@ -87,6 +89,79 @@ final class SharedDamage extends SharedScript {
         awaitService();
         world.require(raises() == raises, "a repair discards no history");
         awaitRepair(1, row);
+    }
+
+    /** No hash covers the numbers of a manifest. */
+    void inManifests() {
+        for (int field = 0; field < 3; field++) {
+            calmDown();
+            StoredSnapshot newest = tables().snapshots.lastEntry().getValue();
+            Fields in = new Fields(newest.manifest());
+            long[] numbers = {in.number(), in.number(), in.number()};
+            numbers[field] += 1L << 40;
+            Bytes manifest = Fields.of(numbers).bytesAlways(2, in.bytes()).toBytes();
+            long row = newest.position().row();
+            tables().snapshots.put(row, new StoredSnapshot(newest.id(), newest.position(), newest.parts(), manifest));
+            replaceAll();
+            awaitService();
+            world.pauseMillis = 40;
+        }
+        awaitSnapshots(2);
+    }
+
+    /** A changed link of the last applied row looks like a loss, but the log cannot be replayed. */
+    void inLastLinks() {
+        calmDown();
+        world.excused.add(ProblemCode.DATABASE_UNUSABLE);
+        SharedInstance survivor = any();
+        killAllBut(survivor);
+        survivor.connection.mayHaveSeenLoss = true;
+        long row = tables().rows.lastKey();
+        write(survivor);
+        long applied = survivor.log.position().row();
+        Tables backup = database.primary.backup();
+        tables().rows.tailMap(row, false).replaceAll((n, one) -> new Row(new Position(n, NOISE), one.data()));
+        awaitReport(ProblemCode.DATABASE_UNUSABLE);
+        passUpTo(30);
+        world.require(survivor.log.position().row() >= applied, "the last good copy is kept");
+        survivor.kill();
+        database.restore(backup);
+    }
+
+    /** A new instance waits at a damaged row, and all others fail after the first new snapshot. */
+    void withInterruptedRepair() {
+        calmDown();
+        world.excused.add(ProblemCode.DATABASE_UNUSABLE);
+        long row = tables().rows.lastKey() + 1;
+        for (int i = 0; i < 3; i++) {
+            world.serving().forEach(this::write);
+        }
+        damageRow(row);
+        SharedInstance newcomer = world.start();
+        world.await(120, "a repair begins", () -> tables().snapshots.lastKey() > row);
+        killAllBut(newcomer);
+        awaitService();
+        awaitRepair(120, row);
+    }
+
+    /** No instance can start until the operator restores the tables. */
+    void inAllSnapshots() {
+        calmDown();
+        world.excused.add(ProblemCode.DATABASE_UNUSABLE);
+        killAll();
+        world.pass(SECOND);
+        Tables backup = database.primary.backup();
+        tables().rows.remove(0L);
+        tables().snapshots.values().forEach(one -> tables().unreadableParts.add(one.id()));
+        long before = database.partStatements;
+        SharedInstance newcomer = world.start();
+        awaitReport(ProblemCode.DATABASE_UNUSABLE);
+        for (int i = 0; i < 100; i++) {
+            world.pass(SECOND / 5);
+            world.require(newcomer.reports(ProblemCode.DATABASE_UNUSABLE), "a problem lasts as long as its cause");
+        }
+        world.require(database.partStatements - before < 20, "corrupt snapshots are rarely downloaded again");
+        database.restore(backup);
     }
 
     /** Waits for two snapshots, and ends the load, so that further ones are rare. */

@@ -56,6 +56,10 @@ final class SharedEpisodes extends SharedScript {
         UNNOTICED_DAMAGE,
         DAMAGE_BEFORE_A_TRUNCATION,
         DAMAGE_AHEAD_OF_AN_INSTANCE,
+        DAMAGED_MANIFEST,
+        DAMAGED_LINKS,
+        INTERRUPTED_REPAIR,
+        NO_INTACT_SNAPSHOT,
         SMALLER_HEAP,
         WRONG_WRITE,
         SIMPLE_TOKENS,
@@ -156,6 +160,10 @@ final class SharedEpisodes extends SharedScript {
             case UNNOTICED_DAMAGE -> damage.underRunningInstances();
             case DAMAGE_BEFORE_A_TRUNCATION -> damage.beforeTruncation();
             case DAMAGE_AHEAD_OF_AN_INSTANCE -> damage.aheadOfInstance();
+            case DAMAGED_MANIFEST -> damage.inManifests();
+            case DAMAGED_LINKS -> damage.inLastLinks();
+            case INTERRUPTED_REPAIR -> damage.withInterruptedRepair();
+            case NO_INTACT_SNAPSHOT -> damage.inAllSnapshots();
             case SMALLER_HEAP -> startWithSmallerHeap();
             case WRONG_WRITE -> writeWrongly();
             case SIMPLE_TOKENS -> logins.restart(false);

@@ -31,7 +31,7 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
     static final long FIRST_SEQUENCE = 1L << 48;
 
     static final String REPAIR =
-            "if another instance serves, keep it running: it replaces corrupt data at its next check, and this one then continues. If none serves, "
+            "if another instance serves, keep it running: it replaces corrupt data at its next check, and this one then continues. If none serves, start a further instance. If that fails too, "
                     + ProblemCode.DATABASE_UNUSABLE.remedy();
 
     /** What the writer had applied, and the database's clock as it last saw it. */

@@ -271,14 +271,17 @@ final class Participant implements SnapshotLoader.Host {
         });
     }
 
-    /** Corrupt rows may never be truncated, so an instance that cannot read them waits for two later snapshots. */
+    /**
+     * Corrupt rows may never be truncated, so an instance that cannot read them loads a later snapshot. One that has
+     * served waits for two, because a fallback to an earlier state would look like a loss.
+     */
     private void bypass(SharedLogException failure) {
         triedBypass = true;
         queries.await(log.catalog(), catalog -> {
             if (catalog.snapshots().stream()
                             .filter(one -> one.position().row() > row())
                             .count()
-                    < SnapshotKeeper.KEPT) {
+                    < (ready.isDone() ? SnapshotKeeper.KEPT : 1)) {
                 throw failure;
             }
             meet(catalog.server());
@@ -561,7 +564,8 @@ final class Participant implements SnapshotLoader.Host {
 
     private @Nullable SharedLogException trouble() {
         SharedLogException ofQueries = queries.trouble();
-        return ofQueries != null ? ofQueries : appends.trouble();
+        SharedLogException ofCalls = ofQueries != null ? ofQueries : appends.trouble();
+        return ofCalls != null ? ofCalls : loader.failure();
     }
 
     /** An instance that cannot serve reports no leader, which health checks and clients understand. */

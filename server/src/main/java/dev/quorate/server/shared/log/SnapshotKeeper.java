@@ -138,7 +138,9 @@ final class SnapshotKeeper {
         newestRow = kept.isEmpty() ? 0 : kept.get(0).position().row();
         olderRow = kept.size() < KEPT ? 0 : kept.get(1).position().row();
         boolean onlyCopy = kept.size() < KEPT && !catalog.hasOrigin(); // as after an import
-        dueBytes = onlyCopy ? 0 : newest.logBytes() + Math.max(options.snapshotBytes(), newest.sizeBytes());
+        boolean miscounts = newestRow <= fold.position.row() && newest.logBytes() > fold.bytes; // no hash covers it
+        dueBytes =
+                onlyCopy || miscounts ? 0 : newest.logBytes() + Math.max(options.snapshotBytes(), newest.sizeBytes());
         surveyedNanos = now;
         boolean deletesFallback = kept.size() + (catalog.hasOrigin() ? 1 : 0) > KEPT;
         if (corruption.isScrubDue() && !onlyCopy) {

@@ -14,13 +14,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Replaces the local state by the newest intact snapshot. It changes nothing until it has verified one. */
+/**
+ * Replaces the local state by the newest intact snapshot. That state may be the last good copy, so nothing changes
+ * until the snapshot is verified, and also the rows that would be applied again.
+ */
 final class SnapshotLoader {
     private static final Logger LOG = Logs.of(SnapshotLoader.class);
+    /** After a failure, this many polls of an unchanged catalog precede the next download. They take about 10 s. */
+    private static final int IDLE_POLLS = 20;
 
     /** The instance that loads. */
     interface Host {
@@ -42,6 +49,11 @@ final class SnapshotLoader {
     private Position digest = Position.ORIGIN;
     private int nextPart;
     private boolean skipped;
+    private boolean installed;
+    private @Nullable Scrub replay;
+    private @Nullable SharedLogException failure;
+    private List<StoredSnapshot> listed = List.of();
+    private int idlePolls;
     private String unreadable = ""; // the database's last error, as the end of a message
 
     /** The fold and the replica are still empty. */
@@ -58,8 +70,27 @@ final class SnapshotLoader {
         }
     }
 
+    /** Returns why the last attempt has failed, or null. */
+    @Nullable
+    SharedLogException failure() {
+        return failure;
+    }
+
     /** Makes the next call. */
     void step(Lane lane) {
+        if (replay != null) {
+            if (replay.step(log, lane)) {
+                return;
+            }
+            String fault = replay.fault;
+            replay = null;
+            if (fault != null) {
+                giveUp(fault);
+            } else if (snapshot == null) {
+                lane.await(CompletableFuture.completedFuture(new ByteArrayInputStream(emptyStore)), this::install);
+                return;
+            }
+        }
         StoredSnapshot chosen = snapshot;
         if (chosen == null) {
             lane.await(log.catalog(), this::choose);
@@ -72,6 +103,11 @@ final class SnapshotLoader {
     }
 
     private void choose(Catalog catalog) {
+        if (failure != null && listed.equals(catalog.snapshots()) && idlePolls-- > 0) {
+            throw failure;
+        }
+        idlePolls = 0;
+        listed = catalog.snapshots();
         skipped = false;
         for (StoredSnapshot one : catalog.snapshots()) {
             if (failed.contains(one.id())) { // a snapshot that was merely pruned is not listed any more
@@ -80,22 +116,30 @@ final class SnapshotLoader {
             }
             // A store may exceed its quota somewhat.
             requireCapacity(replica, "the store has", Manifest.of(one).sizeBytes(), 2);
-            host.loading(catalog.server(), one.position());
+            begin(catalog, one.position());
             snapshot = one;
             digest = one.position();
             nextPart = 0;
             return;
         }
-        if (!catalog.hasOrigin()) {
-            failed.clear();
-            throw new SharedLogException(
-                    SharedLogException.Kind.UNUSABLE,
-                    "the log is truncated, and the database has no intact snapshot from which it continues"
-                            + unreadable,
-                    Batch.REPAIR);
+        if (catalog.hasOrigin()) {
+            begin(catalog, Position.ORIGIN);
+        } else {
+            giveUp("the log is truncated, and the database has no intact snapshot from which it continues"
+                    + unreadable);
         }
-        host.loading(catalog.server(), Position.ORIGIN);
-        install(new ByteArrayInputStream(emptyStore));
+    }
+
+    private void begin(Catalog catalog, Position position) {
+        host.loading(catalog.server(), position);
+        replay = new Scrub(List.of(), position, installed ? fold.position.row() + 1 : 0);
+    }
+
+    private void giveUp(String cause) {
+        failure = Batch.corrupt(cause);
+        idlePolls = IDLE_POLLS;
+        snapshot = null;
+        failed.clear();
     }
 
     /**
@@ -151,6 +195,8 @@ final class SnapshotLoader {
             throw new UncheckedIOException("cannot install a snapshot", e);
         }
         failed.clear();
+        failure = null;
+        installed = true;
         if (skipped) {
             LOG.warn(
                     "skipped a corrupt snapshot in the database, and applies the log from an earlier state{}",
