@@ -4,6 +4,7 @@ package dev.quorate.log.postgres;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.HexFormat;
+import java.util.Locale;
 
 /**
  * Statements that replace a routine which has failed at an unreadable page. They are no routines themselves, because
@@ -68,6 +69,11 @@ final class Salvage {
 
     /** As {@code prune_v1}, but it skips what it cannot delete. The statement fails if it deletes no part or row. */
     static String pruning(long markedId, String identity, long keptRow) {
-        return PRUNE.formatted(markedId, HexFormat.of().formatHex(identity.getBytes(StandardCharsets.UTF_8)), keptRow);
+        return String.format(
+                Locale.ROOT,
+                PRUNE,
+                markedId,
+                HexFormat.of().formatHex(identity.getBytes(StandardCharsets.UTF_8)),
+                keptRow);
     }
 }

@@ -111,7 +111,7 @@ public final class KeyMemory {
     /** Returns the remedy for a full store if most keys have a lease of their own. The usual one deletes keys. */
     public Optional<String> remedyForExpiringKeys(String limit) {
         int empty = lessor.emptyCount();
-        long used = lessor.size() - empty;
+        long used = (long) lessor.size() - empty;
         try {
             return used > Math.max(EXPIRING_KEYS_MIN, empty)
                             && 2 * used > store.count(new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY))

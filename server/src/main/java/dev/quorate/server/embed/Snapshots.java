@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.UUID;
+import java.security.SecureRandom;
 import org.apiguardian.api.API;
 
 /** Saves the snapshot of a store that {@code quoratectl} cannot reach. Thread-safe. */
@@ -29,7 +29,8 @@ public final class Snapshots {
      */
     public static void save(Quorate store, Path file) throws IOException {
         Maintenance maintenance = store.services().maintenance();
-        Path part = file.toAbsolutePath().resolveSibling(file.getFileName() + "." + UUID.randomUUID());
+        Path part = file.toAbsolutePath()
+                .resolveSibling(file.getFileName() + "." + Long.toHexString(new SecureRandom().nextLong()));
         try (SnapshotStream stream = maintenance.snapshot().join()) {
             DurableFiles.write(part, out -> {
                 for (SnapshotResponse chunk = stream.next(); chunk != null; chunk = stream.next()) {
