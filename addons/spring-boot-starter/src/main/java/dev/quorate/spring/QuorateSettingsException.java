@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.spring;
 
-import dev.quorate.api.text.FailureText;
 import java.util.Objects;
 
 /** The properties do not describe a store, or an import cannot be read. */
@@ -31,7 +30,7 @@ final class QuorateSettingsException extends RuntimeException {
 
     static QuorateSettingsException ofImport(RuntimeException cause) {
         // The remedy is our own text, whereas the server may translate its message.
-        boolean lacksPrivilege = FailureText.of(cause).contains("grant the role");
+        boolean lacksPrivilege = cause.toString().contains("grant the role");
         QuorateSettingsException failure = new QuorateSettingsException(
                 "Cannot open Quorate for spring.config.import: " + cause.getMessage(),
                 lacksPrivilege
