@@ -31,6 +31,7 @@ import dev.quorate.schema.RevisionKeys;
 import dev.quorate.schema.UserRecord;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.server.shared.log.LogOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
@@ -109,7 +110,8 @@ class DatabaseRestoreTest {
 
     private static void restore(CurrentRows rows, SharedLog log) {
         try (log) {
-            DatabaseRestore.restore(rows, log, (int) rows.sizeBytes / 5, share -> {});
+            DatabaseRestore.restore(
+                    rows, log, (int) Math.min(rows.sizeBytes / 5, LogOptions.DEFAULTS.partBytes()), share -> {});
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
