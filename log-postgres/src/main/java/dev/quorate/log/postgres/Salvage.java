@@ -4,7 +4,6 @@ package dev.quorate.log.postgres;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.HexFormat;
-import java.util.Locale;
 
 /**
  * Statements that replace a routine which has failed at an unreadable page. They are no routines themselves, because
@@ -28,8 +27,8 @@ final class Salvage {
               fault text := 'a kept snapshot is incomplete';
             BEGIN
               COMMIT; SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
-              state := "quorate".lock_v1(%s);
-              PERFORM "quorate".expect_v1(state.identity, convert_from(decode('%s', 'hex'), 'UTF8'));
+              state := "quorate".lock_v1(#store);
+              PERFORM "quorate".expect_v1(state.identity, convert_from(decode('#identity', 'hex'), 'UTF8'));
               SELECT count(*), min(n) AS older, coalesce(array_agg(id), '{}') AS ids,
                   bool_and("quorate".complete_v1(n, link, id, parts)) AS safe
                 INTO kept FROM (SELECT * FROM "quorate".snapshot ORDER BY n DESC LIMIT 2) newest;
@@ -46,7 +45,7 @@ final class Salvage {
                 IF kept.count = 2 THEN BEGIN
                   SELECT min(n) INTO first_row FROM "quorate".log;
                   SELECT max(n) INTO reached FROM (SELECT n, sum(length(data)) OVER (ORDER BY n) - length(data) AS before
-                    FROM "quorate".log WHERE n >= first_row AND n < least(kept.older, %s, state.head, first_row + 1000)) page
+                    FROM "quorate".log WHERE n >= first_row AND n < least(kept.older, #row, state.head, first_row + 1000)) page
                     WHERE before < 4194304;
                   DELETE FROM "quorate".durable WHERE n <= reached;
                   DELETE FROM "quorate".log WHERE n BETWEEN first_row AND reached;
@@ -69,11 +68,8 @@ final class Salvage {
 
     /** As {@code prune_v1}, but it skips what it cannot delete. The statement fails if it deletes no part or row. */
     static String pruning(long markedId, String identity, long keptRow) {
-        return String.format(
-                Locale.ROOT,
-                PRUNE,
-                markedId,
-                HexFormat.of().formatHex(identity.getBytes(StandardCharsets.UTF_8)),
-                keptRow);
+        return PRUNE.replace("#store", Long.toString(markedId))
+                .replace("#identity", HexFormat.of().formatHex(identity.getBytes(StandardCharsets.UTF_8)))
+                .replace("#row", Long.toString(keptRow));
     }
 }
