@@ -88,6 +88,9 @@ final class Lane {
     void tick() {
         List<Call<?>> overdue = new ArrayList<>();
         synchronized (this) {
+            if (worker != null && worker.delivers) {
+                return;
+            }
             for (Call<?> call : queue) {
                 if (++call.ticks > TICKS_MAX) {
                     overdue.add(call);
@@ -147,6 +150,7 @@ final class Lane {
         Call<?> running;
 
         boolean stale;
+        boolean delivers;
 
         private void run() {
             try {
@@ -180,6 +184,7 @@ final class Lane {
         private @Nullable Call<?> next() throws InterruptedException {
             synchronized (Lane.this) {
                 running = null;
+                delivers = false;
                 while (isCurrent() && !stale && queue.isEmpty()) {
                     Lane.this.wait();
                 }
@@ -201,12 +206,24 @@ final class Lane {
                     open.prepare(timeoutMillis);
                 }
                 if (!call.result.isDone()) {
-                    call.result.complete(call.work.run(open));
+                    deliver(call, call.work.run(open));
                 }
             } catch (SQLException | RuntimeException | LinkageError | VirtualMachineError | AssertionError e) {
                 call.result.completeExceptionally(Failures.of(e));
                 disconnect(); // the address may lead to a better server by now
             }
+        }
+
+        /** The caller may apply the rows on this thread, so no timeout runs meanwhile, and nothing interrupts it. */
+        private <T> void deliver(Call<T> call, T result) {
+            synchronized (Lane.this) {
+                if (!isCurrent()) { // whoever has dismissed this worker fails the call
+                    return;
+                }
+                running = null;
+                delivers = true;
+            }
+            call.result.complete(result);
         }
 
         private void disconnect() {

@@ -104,6 +104,27 @@ class ConnectionsTest {
     }
 
     @Test
+    void runsNoTimeoutWhileTheCallerAppliesAnAnswer() {
+        Lane lane = new Lane("test", database::connect, 60_000);
+        Lane.Work<Integer> backend = session -> session.query("SELECT pg_backend_pid()", row -> row.getInt(1));
+        CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
+        try {
+            CompletableFuture<Integer> first = lane.submit(session -> await(subscribed) ? backend.run(session) : 0);
+            CompletableFuture<Integer> second = first.thenCompose(answer -> {
+                CompletableFuture<Integer> queued = lane.submit(backend);
+                for (int tick = 0; tick < 3 * Lane.TICKS_PER_TIMEOUT; tick++) {
+                    lane.tick();
+                }
+                return queued;
+            });
+            subscribed.complete(true);
+            assertThat(await(second)).isEqualTo(await(first));
+        } finally {
+            lane.abort(true);
+        }
+    }
+
+    @Test
     void commitsOnItsOwnThreadsIfThePoolHasNoAutocommit() {
         List<String> threads = new CopyOnWriteArrayList<>();
         Connector pool = () -> {
