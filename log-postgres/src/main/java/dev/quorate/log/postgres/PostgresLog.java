@@ -179,9 +179,8 @@ final class PostgresLog implements SharedLog {
                 known.row(), known.link(), (layout.stamps() ? "stamped " : "") + identity, client.get(), data
             };
             Tail tail = query(session, layout, sql, result -> appended(result, layout, known, data), all);
-            Hints active = hints;
-            if (announce && active != null && tail.appended() != 0) {
-                active.announce(tail.appended(), data.length());
+            if (announce && tail.appended() != 0) {
+                announce(tail.appended(), data.length());
             }
             return tail;
         });
@@ -254,6 +253,14 @@ final class PostgresLog implements SharedLog {
         byte[] field = new byte[page.getInt()];
         page.get(field);
         return Bytes.wrap(field);
+    }
+
+    @Override
+    public void announce(long row, int bytes) {
+        Hints active = hints;
+        if (active != null) {
+            active.announce(row, bytes);
+        }
     }
 
     @Override

@@ -20,11 +20,11 @@ import org.apiguardian.api.API;
  * microseconds since 1970, as 8 bytes in big-endian order. The stamp is part of the row's data, and so of its link. An
  * operator can upgrade a store of format 1, and a restore can undo that. Clients follow both by themselves.
  *
- * <p>All methods are thread-safe and do not block. Each future completes within a bounded time, on any thread, and
- * fails only with a {@link SharedLogException}. A call that has failed may still take effect, also after later calls.
- * Appends, reads and the other calls do not wait for each other. Every call rejects a standby. After {@link #open},
- * every call also rejects a store with another ID or an unknown format, and tables that lack the store's row or the
- * log.
+ * <p>All methods are thread-safe and do not block. Each future completes within a bounded time, on a thread that its
+ * callback may keep busy, and fails only with a {@link SharedLogException}. A call that has failed may still take
+ * effect, also after later calls. Appends, reads and the other calls do not wait for each other. Every call rejects a
+ * standby. After {@link #open}, every call also rejects a store with another ID or an unknown format, and tables that
+ * lack the store's row or the log.
  */
 @API(status = API.Status.INTERNAL)
 public interface SharedLog extends AutoCloseable {
@@ -113,6 +113,9 @@ public interface SharedLog extends AutoCloseable {
      * @param announce whether to send a hint to all listeners
      */
     CompletableFuture<Tail> append(String identity, Position known, Bytes data, boolean announce);
+
+    /** Sends a hint of a durable row to all listeners. The more bytes it has, the longer the next hint may wait. */
+    void announce(long row, int bytes);
 
     /** Sets the receiver of hints: the numbers of announced rows, including own ones. Hints may be lost or wrong. */
     void listen(LongConsumer hints);

@@ -380,9 +380,14 @@ public final class FakeDatabase implements LogDatabase {
                 return tail(known, row);
             });
             if (announce && !result.isCompletedExceptionally() && result.join().appended() != 0) {
-                clients.forEach(client -> client.hints.accept(result.join().appended()));
+                announce(result.join().appended(), data.length());
             }
             return result;
+        }
+
+        @Override
+        public void announce(long row, int bytes) {
+            clients.forEach(client -> client.hints.accept(row));
         }
 
         @Override

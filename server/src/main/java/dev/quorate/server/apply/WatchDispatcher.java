@@ -12,6 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ public final class WatchDispatcher implements Runnable, Executor {
     private List<RevisionChanges> queue = new ArrayList<>();
     private long queuedBytes;
     private boolean gap;
+    private volatile Consumer<List<RevisionChanges>> onOffer = changes -> {};
     private volatile boolean woken;
     private volatile boolean stopped;
     private volatile @Nullable Thread dispatcher;
@@ -57,8 +59,14 @@ public final class WatchDispatcher implements Runnable, Executor {
         return hub;
     }
 
+    /** Also passes all changes to this receiver, on the apply thread. */
+    public void observe(Consumer<List<RevisionChanges>> receiver) {
+        onOffer = receiver;
+    }
+
     /** Queues the changes of one revision or more. Does not wake the dispatcher while no stream is open. */
     public void offer(List<RevisionChanges> changes) {
+        onOffer.accept(changes);
         if (hub.skipIfUnwatched(changes.get(changes.size() - 1).revision())) {
             return;
         }

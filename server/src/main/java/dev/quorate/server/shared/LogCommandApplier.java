@@ -15,11 +15,17 @@ import dev.quorate.server.shared.log.LogCommand;
 
 /** Applies the {@linkplain LogCommand commands of a shared log}, and passes all other commands on. */
 record LogCommandApplier(
-        CommandStage next, MemberState state, LeaseTimers leases, Jumps jumps, Metrics.Counter expiries)
+        CommandStage next,
+        MemberState state,
+        LeaseTimers leases,
+        Jumps jumps,
+        RowEffects effects,
+        Metrics.Counter expiries)
         implements CommandStage {
     @Override
     @SuppressWarnings("unchecked") // an unknown command has no response
     public <R> R apply(Command<R> command, CommandContext context) {
+        effects.applying(command);
         if (command instanceof Command.Unknown unknown) {
             LogCommand kind = LogCommand.ofField(unknown.field());
             if (kind != null) {

@@ -5,6 +5,7 @@ import dev.quorate.alarm.Quota;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.memory.MemoryBudget;
+import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Entry;
@@ -22,6 +23,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A member's state as the replica of a shared log. */
 final class MemberReplica implements Replica {
@@ -30,6 +33,7 @@ final class MemberReplica implements Replica {
     private final Member.ApplyParts parts;
     private final LeaseTimers leases;
     private final Jumps jumps;
+    private final RowEffects effects;
     private final Limits limits;
     private long installedIndex;
     private long installedSum;
@@ -44,7 +48,10 @@ final class MemberReplica implements Replica {
         Metrics.Counter expiries = environment
                 .metrics()
                 .counter("etcd_debugging_server_lease_expired_total", "The total number of expired leases.");
-        parts.applier().prepend(next -> new LogCommandApplier(next, state, leases, jumps, expiries));
+        effects = new RowEffects(state.lessor());
+        state.lessor().observeDetached(effects::detached);
+        parts.watches().observe(effects::changed);
+        parts.applier().prepend(next -> new LogCommandApplier(next, state, leases, jumps, effects, expiries));
         MemberSettings settings = member.settings();
         long capacity = settings.onHeap()
                 ? KeyMemory.rowBytesMax(environment.memory().share(MemoryBudget.Use.KEYS))
@@ -90,6 +97,16 @@ final class MemberReplica implements Replica {
     }
 
     @Override
+    public void observeEntries(@Nullable Observer observer) {
+        effects.observer = observer;
+    }
+
+    @Override
+    public void observeWatches(Consumer<KeyRange> receiver) {
+        parts.watches().hub().observeRanges(receiver);
+    }
+
+    @Override
     public long revision() {
         return state.store().revision();
     }
@@ -125,6 +142,7 @@ final class MemberReplica implements Replica {
     public void install(long index, long term, InputStream content) throws IOException {
         Fields head = new Fields(Fields.readPrefix(content));
         jumps.restore(head);
+        effects.forgetKeys();
         installedIndex = index;
         installedSum = head.number();
         leases.restore(LeaseAges.read(head));

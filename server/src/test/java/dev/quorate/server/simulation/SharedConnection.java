@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
@@ -46,7 +47,10 @@ final class SharedConnection implements SharedLog {
     /** The number of calls that could have changed the tables. */
     int writes;
 
+    long announcedRow;
+
     private final SharedSimulation world;
+    private final Executor process; // an answer may be applied on the thread that delivers it
     private final SharedDatabase database;
     private final Map<Lane, FakeDatabase> routes = new EnumMap<>(Lane.class);
     private final Map<String, Position> sentAfter = new HashMap<>();
@@ -55,7 +59,8 @@ final class SharedConnection implements SharedLog {
     private LongConsumer hints = row -> {};
     private int pending;
 
-    SharedConnection(SharedSimulation world) {
+    SharedConnection(SharedSimulation world, Executor process) {
+        this.process = process;
         this.world = world;
         database = world.database;
     }
@@ -96,9 +101,10 @@ final class SharedConnection implements SharedLog {
         }
 
         CompletableFuture<T> send(Runnable statement) {
+            CompletableFuture<T> answer = result.whenCompleteAsync((value, failure) -> {}, process);
             if (world.nanos() < cutOffUntil) {
                 fail(latency(), SharedDatabase.AWAY);
-                return result;
+                return answer;
             }
             boolean late = world.tally.applies(SharedEvent.LATE_STATEMENT, strikes());
             if (late) {
@@ -114,7 +120,7 @@ final class SharedConnection implements SharedLog {
                     fail(latency(), e);
                 }
             });
-            return result;
+            return answer;
         }
 
         void reply(T value, Runnable delivered) {
@@ -204,8 +210,8 @@ final class SharedConnection implements SharedLog {
                     } catch (SharedLogException e) {
                         call.fail(latency(), e);
                     }
-                    if (announce && database.hints) {
-                        world.instances.forEach(other -> other.connection.hint(row.row()));
+                    if (announce) {
+                        announce(row.row(), data.length());
                     }
                 }
             });
@@ -236,8 +242,16 @@ final class SharedConnection implements SharedLog {
         return false;
     }
 
+    @Override
+    public void announce(long row, int bytes) {
+        announcedRow = row;
+        if (database.hints && world.nanos() >= cutOffUntil) {
+            world.instances.forEach(other -> other.connection.hint(row));
+        }
+    }
+
     private void hint(long row) {
-        if (!strikes()) {
+        if (!world.tally.applies(SharedEvent.LOST_HINT, strikes())) {
             world.after(latency(), () -> hints.accept(strikes() ? row + world.dice(1000) : row));
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.memory.MemoryShare;
+import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.spi.Consensus;
@@ -31,6 +32,8 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Runs the contract of {@link Consensus} on {@link SharedConsensus}. */
@@ -64,6 +67,7 @@ final class SharedConsensusTest extends ConsensusContract implements Clock {
 
     @Override
     protected Consensus member(int member) {
+        database.failWith(instances.get(member).isolated ? AWAY : null); // a request makes its call at once
         return instances.get(member).log;
     }
 
@@ -184,6 +188,18 @@ final class SharedConsensusTest extends ConsensusContract implements Clock {
         @Override
         public long sizeBytes() {
             return 0;
+        }
+
+        @Override
+        public void observeEntries(@Nullable Observer observer) {
+            if (observer != null) {
+                observer.needs(Urgency.KEYS);
+            }
+        }
+
+        @Override
+        public void observeWatches(Consumer<KeyRange> receiver) {
+            // It has no watches.
         }
 
         @Override

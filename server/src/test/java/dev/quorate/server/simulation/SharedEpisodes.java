@@ -64,6 +64,8 @@ final class SharedEpisodes extends SharedScript {
         WRONG_WRITE,
         SIMPLE_TOKENS,
         JWTS,
+        HINTS(2),
+        CROWD(2),
         LOST_LOGIN(2),
         RESTARTS(2),
         ROLLOUT(2),
@@ -168,6 +170,8 @@ final class SharedEpisodes extends SharedScript {
             case WRONG_WRITE -> writeWrongly();
             case SIMPLE_TOKENS -> logins.restart(false);
             case JWTS -> logins.restart(true);
+            case HINTS -> new SharedHints(world).followInterests();
+            case CROWD -> new SharedHints(world).renewInCrowd();
             case LOST_LOGIN -> logins.lose();
             case RESTARTS -> restarts.restartDatabase();
             case ROLLOUT -> restarts.rollOut();

@@ -4,6 +4,7 @@ package dev.quorate.server.simulation;
 /** The faults, outcomes and conditional rules that a {@link SharedSimulation} counts. */
 enum SharedEvent {
     LOST_REPLY,
+    LOST_HINT,
     LATE_STATEMENT,
     INTERRUPTED_WAIT,
     CORRUPT_UPLOAD,

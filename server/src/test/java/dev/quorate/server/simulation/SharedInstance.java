@@ -102,7 +102,7 @@ final class SharedInstance {
         loop = new SimulatedTimer(clock, this::failed);
         timer = new SimulatedTimer(clock, this::failed);
         pool = new SimulatedTimer(clock, this::failed);
-        connection = new SharedConnection(world);
+        connection = new SharedConnection(world, loop);
         Environment environment = new Environment(
                 clock,
                 Metrics.NONE,

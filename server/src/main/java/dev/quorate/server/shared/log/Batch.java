@@ -43,7 +43,9 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
         /** Takes over the chores, if the term is still the current one. */
         CLAIM(2),
         /** Removes the instance whose ID is the data. */
-        DROP(3);
+        DROP(3),
+        /** Lists the key prefixes that the writer watches, in format 2. It affects only the hints. */
+        WATCHES(4);
 
         private static final List<Type> ALL = List.of(values());
 
@@ -67,6 +69,20 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
     record Item(Type type, long term, Bytes data) {
         static Item drop(long id, long term) {
             return new Item(Type.DROP, term, Fields.of(id).toBytes());
+        }
+
+        static Item watches(List<Bytes> prefixes) {
+            ProtoWriter out = new ProtoWriter();
+            prefixes.forEach(prefix -> out.bytesAlways(2, prefix));
+            return new Item(Type.WATCHES, 0, out.toBytes());
+        }
+
+        List<Bytes> prefixes() {
+            List<Bytes> prefixes = new ArrayList<>();
+            for (Fields in = new Fields(data); in.hasMore(); ) {
+                prefixes.add(in.bytes().compact());
+            }
+            return prefixes;
         }
     }
 
@@ -139,6 +155,8 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
             var unused = Hello.decode(data);
         } else if (type == Type.DROP) {
             var unused = new Fields(data).number();
+        } else if (type == Type.WATCHES) {
+            var unused = new Item(type, term, data).prefixes();
         }
         return new Item(type, term, data);
     }

@@ -93,6 +93,7 @@ final class Fold {
                 case HELLO -> hello(batch, Batch.Hello.decode(item.data()), entries);
                 case CLAIM -> lead(batch.writer(), entries);
                 case DROP -> drop(new Fields(item.data()).number(), entries);
+                case WATCHES -> {}
             }
         }
         Batch.Progress progress = batch.progress();

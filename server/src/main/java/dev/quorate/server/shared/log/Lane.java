@@ -5,6 +5,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.Random;
+import dev.quorate.raft.spi.SharedLog.Tail;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.raft.spi.SharedLogException.Kind;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +83,7 @@ final class Lane {
         busy = true;
         obsolete = false;
         sinceNanos = failure == null ? loop.now() : sinceNanos;
-        var unused = call.whenComplete((result, thrown) -> loop.submit(0, () -> {
+        var unused = call.whenComplete((result, thrown) -> loop.resume(result instanceof Tail, () -> {
             try {
                 if (thrown != null) {
                     Throwable cause = EtcdException.causeOf(thrown);

@@ -6,6 +6,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /** Runs the steps of a shared log one at a time, and after each one the work that has become due. Thread-safe. */
@@ -17,6 +18,7 @@ final class Loop {
     private final Runnable dueWork;
     private final Consumer<Throwable> onFailure;
     private final AtomicBoolean woken = new AtomicBoolean();
+    private final ReentrantLock lock = new ReentrantLock();
     private volatile boolean stopped;
 
     Loop(ScheduledExecutorService executor, Clock clock, Runnable dueWork, Consumer<Throwable> onFailure) {
@@ -44,7 +46,32 @@ final class Loop {
         }
     }
 
-    private synchronized void run(Runnable step) {
+    /** @param here whether the calling thread may run the step and the due work, which saves a wake-up */
+    void resume(boolean here, Runnable step) {
+        if (!here || !tryHere(() -> run(step))) {
+            submit(0, step);
+        }
+    }
+
+    /** Runs a step without the due work on the calling thread. Returns false if another step is running. */
+    boolean tryHere(Runnable step) {
+        if (lock.isHeldByCurrentThread() || !lock.tryLock()) {
+            return false;
+        }
+        try {
+            if (!stopped) {
+                step.run();
+            }
+        } catch (RuntimeException | Error e) {
+            onFailure.accept(e);
+        } finally {
+            lock.unlock();
+        }
+        return true;
+    }
+
+    private void run(Runnable step) {
+        lock.lock();
         try {
             if (!stopped) {
                 step.run();
@@ -54,6 +81,8 @@ final class Loop {
             }
         } catch (RuntimeException | Error e) {
             onFailure.accept(e);
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -64,8 +93,11 @@ final class Loop {
     /** Waits for the running step, and runs a last one. */
     void stop(Runnable last) {
         stopped = true;
-        synchronized (this) {
+        lock.lock();
+        try {
             last.run();
+        } finally {
+            lock.unlock();
         }
     }
 }

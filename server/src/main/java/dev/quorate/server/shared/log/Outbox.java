@@ -57,7 +57,6 @@ final class Outbox {
 
     /** Begins the next batch, with waiting proposals and then the items of the instance itself. */
     void open(List<Batch.Item> own, long now) {
-        expire(now);
         List<Batch.Item> all = new ArrayList<>();
         long bytes = 0;
         for (Proposal next = waiting.poll(); next != null; next = bytes < BATCH_BYTES ? waiting.poll() : null) {

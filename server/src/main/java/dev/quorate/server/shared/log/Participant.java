@@ -55,6 +55,8 @@ final class Participant implements SnapshotLoader.Host {
     private final Outbox outbox;
     private final PendingReads reads;
     private final Presence presence;
+    private final Interests interests;
+    private final Announcer announcer;
     private final SnapshotLoader loader;
     private final SnapshotKeeper keeper;
     private final Lane queries;
@@ -92,6 +94,8 @@ final class Participant implements SnapshotLoader.Host {
         replica = ports.replica();
         listener = ports.listener();
         presence = new Presence(self, fold);
+        interests = new Interests(self, fold, replica, loop.now());
+        announcer = new Announcer(log, fold, interests, loop);
         loader = new SnapshotLoader(log, fold, replica, ports.spool(), this);
         keeper = new SnapshotKeeper(log, fold, replica, options, ports.random(), loop);
         queries = new Lane(loop, ports.random());
@@ -116,6 +120,7 @@ final class Participant implements SnapshotLoader.Host {
 
     void hinted(long row) {
         hintsWork = true;
+        announcer.heard(row);
         attachment.hintedRow = Math.max(attachment.hintedRow, row);
     }
 
@@ -146,12 +151,16 @@ final class Participant implements SnapshotLoader.Host {
 
     void tick() {
         long now = loop.now();
-        pollDue |= !hintsWork || attachment.hintedRow > row() || now - currentNanos >= Loop.SECOND;
+        // The leader's timers end the leases, so it must see their renewals soon.
+        long pollNanos = leads() && announcer.skipsRenewals() ? Loop.SECOND / 5 : Loop.SECOND;
+        pollDue |= !hintsWork || attachment.hintedRow > row() || now - currentNanos >= pollNanos;
         presence.forgetAbsent();
         if (isJoined()) {
             appendDue |= now - attachment.confirmedNanos >= heartbeatNanos()
                     || !presence.dueItems(currentNanos).isEmpty();
             appendDue |= leads() && replica.checkLeases();
+            interests.tick(now);
+            appendDue |= owesInterests();
             presence.logQuota();
         }
         if (!isServing() && trouble() != null) {
@@ -164,6 +173,11 @@ final class Participant implements SnapshotLoader.Host {
                 losses.count(),
                 isJoined() ? attachment.format() : 0,
                 fold.outdatedInstances());
+    }
+
+    /** An instance that gets no hints polls, and needs none. */
+    private boolean owesInterests() {
+        return attachment.format() > 1 && announcer.hasHeard() && interests.isDue(loop.now());
     }
 
     private long row() {
@@ -203,6 +217,7 @@ final class Participant implements SnapshotLoader.Host {
             ready.complete(null);
             reads.confirm(row(), fold.index);
         }
+        outbox.expire(loop.now());
         SharedLogException failure = queries.failure();
         boolean loading = phase instanceof Phase.Loading;
         boolean writes = !loading && (failure == null || failure.kind() != Kind.UNUSABLE);
@@ -225,6 +240,23 @@ final class Participant implements SnapshotLoader.Host {
         } else if (queries.isFree() && !writes && failure != null && !triedBypass) {
             bypass(failure);
         } else if (queries.isFree() && (failure != null || isQueryDue())) {
+            query();
+        }
+    }
+
+    /**
+     * Makes the call that a new request needs, on its thread. It neither blocks nor completes a request. If such a call
+     * is pending, its answer leads to the next one.
+     */
+    void send() {
+        if (!isServing() || leaving || !isJoined() || queries.failure() != null) {
+            loop.wake();
+            return;
+        }
+        if (appends.isFree() && row() >= attachment.confirmedRow) {
+            appendIfDue(false);
+        }
+        if (queries.isFree() && isQueryDue()) {
             query();
         }
     }
@@ -261,14 +293,19 @@ final class Participant implements SnapshotLoader.Host {
             boolean same = meet(tail.server());
             attachment.hintedRow =
                     attachment.hintedRow == hinted ? Math.min(hinted, tail.head()) : attachment.hintedRow;
-            long index = fold.index;
+            long before = hintedProgress();
             if (same && tail.head() < durableRow) {
                 reload(tail, true);
             } else if (take(known, tail, sentNanos) && mayConfirmReads()) {
                 reads.answered(tail.head());
             }
-            hintsWork &= fold.index == index || attachment.hintedRow > known.row();
+            hintsWork &= hintedProgress() == before || attachment.hintedRow > known.row();
         });
+    }
+
+    /** Returns a number that changes only with rows that get a hint. */
+    private long hintedProgress() {
+        return announcer.skipsRenewals() ? replica.revision() : fold.index;
     }
 
     /**
@@ -325,6 +362,9 @@ final class Participant implements SnapshotLoader.Host {
                     : LogCommand.STALL.entry(TimeUnit.NANOSECONDS.toMillis(outageNanos));
             own.add(new Batch.Item(Batch.Type.COMMAND, 0, outage));
         }
+        if (appendDue && owesInterests()) {
+            own.add(interests.item(loop.now()));
+        }
         if (leaves) {
             own.add(Batch.Item.drop(self, 0));
         }
@@ -350,7 +390,8 @@ final class Participant implements SnapshotLoader.Host {
         var progress = new Batch.Progress(
                 known.row(), fold.index, replica.sumAt(fold.index).orElseThrow(), attachment.server.clockMicros());
         Bytes data = new Batch(self, session, sequence, progress, items, 0).encode(attachment.format());
-        appends.await(log.append(attachment.identity(), known, data, !items.isEmpty()), tail -> {
+        boolean announces = session == 0 || (attachment.format() == 1 && !items.isEmpty());
+        appends.await(log.append(attachment.identity(), known, data, announces), tail -> {
             long tookNanos = loop.now() - appendDueNanos;
             boolean confirmed = meet(tail.server()) && tail.appended() != 0;
             if (confirmed) {
@@ -455,14 +496,25 @@ final class Participant implements SnapshotLoader.Host {
             if (attachment.blocked) {
                 break;
             }
-            if (entries.size() >= APPLIED_ENTRIES_MAX) {
+            boolean observed = own && attachment.format() > 1;
+            if (observed || entries.size() >= APPLIED_ENTRIES_MAX) {
                 apply(entries, batches.subList(compared, next));
                 entries = new ArrayList<>();
                 compared = next;
             }
+            if (fold.counts(batch)) {
+                interests.take(batch);
+            }
             fold.next(rows.get(next), batch, entries, own ? outbox::fenced : item -> {});
             if (own) {
                 outbox.settle();
+            }
+            if (observed) {
+                announcer.begin(rows.get(next), batch);
+                replica.observeEntries(announcer);
+                apply(entries, List.of());
+                replica.observeEntries(null);
+                entries = new ArrayList<>();
             }
         }
         apply(entries, batches.subList(compared, next));

@@ -2,12 +2,15 @@
 package dev.quorate.server.shared.log;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.KeyRange;
 import dev.quorate.raft.spi.Entry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /** The local state to which a shared log is applied. Only the log's thread calls it. */
 @API(status = API.Status.INTERNAL)
@@ -31,6 +34,28 @@ public interface Replica {
 
     /** Applies one entry or more, under the quota that the log has after them. */
     void apply(List<Entry> entries, long quotaBytes);
+
+    /** How soon other instances need a row. */
+    enum Urgency {
+        /** It only moves the timers of leases. */
+        TIMERS,
+        /** It concerns keys and leases, for which only watches wait. */
+        KEYS,
+        IMMEDIATE
+    }
+
+    /** Learns what a row of this instance does, before its clients get their responses. */
+    interface Observer {
+        void needs(Urgency urgency);
+
+        void changed(Bytes key);
+    }
+
+    /** Sets the observer of the next entries, which are this instance's; null for those of others. */
+    void observeEntries(@Nullable Observer observer);
+
+    /** Reports the ranges of all present and future watches, on any thread. Replaces the former receiver. */
+    void observeWatches(Consumer<KeyRange> receiver);
 
     long revision();
 

@@ -38,7 +38,7 @@ public final class SharedConsensus implements Consensus {
      * The surroundings of the log.
      *
      * @param log is open; the caller closes it
-     * @param thread folds and applies the rows
+     * @param thread runs the timers, and the steps that find another one running
      */
     public record Ports(
             SharedLog log,
@@ -76,7 +76,6 @@ public final class SharedConsensus implements Consensus {
 
     private void tick() {
         loop.submit(TICK_NANOS, this::tick);
-        outbox.expire(loop.now());
         reads.fail(loop.now() - timeoutNanos, DropReason.TIMEOUT);
         participant.tick();
     }
@@ -175,7 +174,7 @@ public final class SharedConsensus implements Consensus {
     private void wake() {
         if (loop.isStopped()) {
             loop.stop(this::failWaiting);
-        } else {
+        } else if (!loop.tryHere(participant::send)) {
             loop.wake();
         }
     }

@@ -40,6 +40,7 @@ class StoredBytesTest {
             case HELLO -> HELLO.item();
             case CLAIM -> new Batch.Item(type, 8, Bytes.EMPTY);
             case DROP -> Batch.Item.drop(13, 8);
+            case WATCHES -> Batch.Item.watches(List.of(Bytes.EMPTY, Bytes.utf8("p")));
         };
         String stored = HEAD
                 + switch (type) {
@@ -47,6 +48,7 @@ class StoredBytesTest {
                     case HELLO -> "0801 0800 1210 120169 0800 0801 080a 080b 080c 12016d";
                     case CLAIM -> "0802 0808 1200";
                     case DROP -> "0803 0808 1202 080d";
+                    case WATCHES -> "0804 0800 1205 1200 120170";
                 };
         Batch batch = new Batch(9, 2, 3, PROGRESS, List.of(item), 0);
 

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.shared;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.lease.Lessor;
+import dev.quorate.mvcc.Change;
+import dev.quorate.mvcc.RevisionChanges;
+import dev.quorate.schema.Command;
+import dev.quorate.server.shared.log.LogCommand;
+import dev.quorate.server.shared.log.Replica;
+import dev.quorate.server.shared.log.Replica.Urgency;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out how soon other instances need a row of this one, while it is applied. Confined to the log's steps. */
+final class RowEffects {
+    private static final int KEY_BYTES_MAX = 256 << 10;
+    private static final int ENTRY_BYTES = 96;
+
+    /** Null while the rows of others are applied. */
+    Replica.@Nullable Observer observer;
+
+    private final Lessor lessor;
+    private final Set<Bytes> created = new HashSet<>(); // leased keys of recent own rows
+    private long createdBytes;
+
+    RowEffects(Lessor lessor) {
+        this.lessor = lessor;
+    }
+
+    void applying(Command<?> command) {
+        if (observer != null) {
+            observer.needs(urgencyOf(command));
+        }
+    }
+
+    private static Urgency urgencyOf(Command<?> command) {
+        if (command instanceof Command.Unknown unknown) {
+            LogCommand kind = LogCommand.ofField(unknown.field());
+            return kind == LogCommand.RENEW || kind == LogCommand.ELAPSE ? Urgency.TIMERS : Urgency.IMMEDIATE;
+        }
+        return command instanceof Command.OnKeys
+                        || command instanceof Command.LeaseGrant
+                        || command instanceof Command.LeaseRevoke
+                ? Urgency.KEYS
+                : Urgency.IMMEDIATE;
+    }
+
+    /** A young hold has no watch, and looks for its key in the local copy when it is closed. */
+    void detached(Bytes key) {
+        if (!created.remove(key) && observer != null) {
+            observer.needs(Urgency.IMMEDIATE);
+        }
+    }
+
+    void changed(List<RevisionChanges> revisions) {
+        Replica.Observer own = observer;
+        if (own == null) {
+            return;
+        }
+        for (RevisionChanges revision : revisions) {
+            for (Change change : revision.changes()) {
+                own.changed(change.key());
+                if (change.created() && lessor.leaseOf(change.key()) != 0) {
+                    created.add(change.key().compact());
+                    createdBytes += ENTRY_BYTES + change.key().length();
+                }
+            }
+        }
+        if (createdBytes > KEY_BYTES_MAX) {
+            forgetKeys();
+        }
+    }
+
+    /** The removal of a forgotten key is hinted at once, which is always safe. */
+    void forgetKeys() {
+        created.clear();
+        createdBytes = 0;
+    }
+}

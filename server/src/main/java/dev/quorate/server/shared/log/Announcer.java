@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.shared.log;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.raft.spi.SharedLog;
+import dev.quorate.raft.spi.SharedLog.Row;
+import dev.quorate.server.shared.log.Replica.Urgency;
+
+/**
+ * Decides when to hint an own row of format 2. A hint makes every instance query, so rows that nobody awaits share a
+ * late one. Confined to the loop.
+ */
+final class Announcer implements Replica.Observer {
+    /** Leaves 10 of the promised 50 ms for the notification and the query. */
+    private static final long LATE_NANOS = Loop.SECOND / 25;
+
+    private static final int CROWD = 6;
+
+    private final SharedLog log;
+    private final Fold fold;
+    private final Interests interests;
+    private final Loop loop;
+    private long row; // is being applied; 0 once it is hinted
+    private int bytes;
+    private long lateRow; // the last one that waits for its hint; 0 for none
+    private long waits;
+    private boolean heard;
+
+    Announcer(SharedLog log, Fold fold, Interests interests, Loop loop) {
+        this.log = log;
+        this.fold = fold;
+        this.interests = interests;
+        this.loop = loop;
+    }
+
+    /** Returns whether renewals go without hints, whose cost would grow with the square of the instances. */
+    boolean skipsRenewals() {
+        return fold.format() > 1 && fold.instances.size() >= CROWD;
+    }
+
+    void begin(Row own, Batch batch) {
+        row = own.position().row();
+        bytes = own.data().length();
+        for (Batch.Item item : batch.items()) {
+            if (item.type() != Batch.Type.COMMAND) {
+                needs(Urgency.IMMEDIATE);
+            }
+        }
+    }
+
+    @Override
+    public void changed(Bytes key) {
+        if (row != 0 && interests.isWatchedElsewhere(key)) {
+            needs(Urgency.IMMEDIATE);
+        }
+    }
+
+    @Override
+    public void needs(Urgency urgency) {
+        if (row == 0 || (urgency == Urgency.TIMERS && skipsRenewals())) {
+            return;
+        } else if (urgency == Urgency.IMMEDIATE) {
+            log.announce(row, bytes);
+            row = 0;
+        } else if (lateRow == 0) {
+            long wait = ++waits;
+            loop.submit(LATE_NANOS, () -> {
+                if (wait == waits && lateRow != 0) {
+                    log.announce(lateRow, 0);
+                    lateRow = 0;
+                }
+            });
+        }
+        lateRow = row;
+    }
+
+    /** Any hint makes the instances read the earlier rows too. */
+    void heard(long hintedRow) {
+        heard = true;
+        lateRow = hintedRow >= lateRow ? 0 : lateRow;
+    }
+
+    boolean hasHeard() {
+        return heard;
+    }
+}
