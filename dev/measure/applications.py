@@ -48,6 +48,12 @@ ANSWER_LIMIT = 300  # seconds
 Results = dict[tuple[str, str, str], dict[str, list[float]]]  # by setup, age and load, and then by system
 
 
+def build() -> None:
+    benchmark_sides.build_tools()
+    modules = "dist,dev/measure/bench"
+    benchmark_sides.run("mvn", "-B", "-q", "-f", TOP, "-pl", modules, "-am", "-DskipTests", "-Dpackages", "package")
+
+
 def java(heap: str, *arguments: object) -> list[str]:
     program = Path(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
     path = f"{BENCH / 'classes'}:{(BENCH / 'classpath').read_text()}"
@@ -178,11 +184,7 @@ def main() -> int:
     results: Results = defaultdict(dict)
     try:
         if not options.built:
-            benchmark_sides.build_tools()
-            modules = "dist,dev/measure/bench"
-            benchmark_sides.run(
-                "mvn", "-B", "-q", "-f", TOP, "-pl", modules, "-am", "-DskipTests", "-Dpackages", "package"
-            )
+            build()
         quorate = benchmark_sides.package("quorate", benchmark_sides.PACKAGES, "rocksdb")
         signal.pthread_sigmask(signal.SIG_BLOCK, pair.END_SIGNALS)
         with tempfile.TemporaryDirectory(prefix="applications-", dir=options.dir) as root:

@@ -29,7 +29,7 @@ from pathlib import Path
 import benchmark
 import benchmark_sides
 import pair
-from applications import Application, java
+from applications import Application, build, java
 from benchmark_figures import P50, THROUGHPUT, Figure
 from benchmark_report import amount, number, table, with_part
 from benchmark_rows import await_quiet
@@ -194,8 +194,9 @@ class Run:
         machine = benchmark.machine(self.quorate.java)
         return (
             f"Measured with `dev/measure/postgres --runs {self.options.runs} --warm-up {self.options.warm_up}` on "
-            f"{machine['hardware']}, with PostgreSQL {version} and Java {machine['java']}. "
-            f"Quorate is at commit {self.quorate.commit}.\n\n"
+            f"{machine['hardware']}, with PostgreSQL {version} and Java {benchmark_sides.java_version()}. "
+            f"Quorate is at commit {self.quorate.commit}, "
+            f"and its servers run from the Linux archive, with Java {machine['java']}.\n\n"
             + table(["Peer", "Workload", "Commit delay", "Peer's result", "Quorate", "Ratio"], self.rows)
             + "\n"
             + "".join(f"- {fact}\n" for fact in self.facts)
@@ -220,10 +221,8 @@ def main() -> int:
         parser.error("name the programs with --postgres and --kine")
     try:
         if not options.built:
-            benchmark_sides.build_tools()
-            modules = "dist,dev/measure/bench"
-            benchmark_sides.run("mvn", "-B", "-q", "-f", TOP, "-pl", modules, "-am", "-DskipTests", "package")
-        quorate = benchmark_sides.quorate(TOP / benchmark_sides.DIST, "memory")[0]
+            build()
+        quorate = benchmark_sides.package("quorate", benchmark_sides.PACKAGES, "memory")
         signal.pthread_sigmask(signal.SIG_BLOCK, pair.END_SIGNALS)
         with tempfile.TemporaryDirectory(prefix="postgres-") as root:
             text = Run(options, quorate, Path(root)).measure()
