@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.client;
 
+import dev.quorate.api.inbound.HoldCalls;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.model.EmptyRequest;
+import dev.quorate.api.model.GrantsRequest;
+import dev.quorate.api.model.GrantsResponse;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.LeaseGrantResponse;
 import dev.quorate.api.model.LeaseKeepAliveResponse;
@@ -11,11 +14,24 @@ import dev.quorate.api.model.LeaseRevokeRequest;
 import dev.quorate.api.model.LeaseRevokeResponse;
 import dev.quorate.api.model.LeaseTimeToLiveRequest;
 import dev.quorate.api.model.LeaseTimeToLiveResponse;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ReleaseRequest;
 import dev.quorate.api.rpc.LeaseMethods;
 import java.util.concurrent.CompletableFuture;
 
 /** Lease service of a remote cluster. */
-record RemoteLeases(Calls calls) implements Leases {
+record RemoteLeases(Calls calls) implements Leases, HoldCalls {
+    /** Needs no leader, because a member without one can still show that the key is gone. */
+    @Override
+    public CompletableFuture<RangeResponse> release(ReleaseRequest request) {
+        return calls.local(LeaseMethods.RELEASE, request);
+    }
+
+    @Override
+    public CompletableFuture<GrantsResponse> grants(GrantsRequest request) {
+        return calls.call(LeaseMethods.GRANTS, request);
+    }
+
     @Override
     public CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
         return calls.call(LeaseMethods.GRANT, request);

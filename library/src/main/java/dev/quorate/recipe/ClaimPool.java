@@ -2,6 +2,7 @@
 package dev.quorate.recipe;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.HoldCalls;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.KeyRange;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /** The spare leases and the watch stream of one client, whose claims all have the same TTL. Thread-safe. */
 @API(status = API.Status.INTERNAL)
@@ -24,35 +26,44 @@ public final class ClaimPool {
     }
 
     final SpareLeases spares;
+    final CombinedCalls combined;
     private final Bytes namespace;
     private final SharedWatchStream stream;
 
-    private ClaimPool(SpareLeases spares, SharedWatchStream stream, Bytes namespace) {
+    private ClaimPool(SpareLeases spares, CombinedCalls combined, SharedWatchStream stream, Bytes namespace) {
         this.spares = spares;
+        this.combined = combined;
         this.stream = stream;
         this.namespace = namespace;
     }
 
     /** Creates a pool for services without a namespace. */
     public static ClaimPool of(Services services, Scheduler scheduler) {
-        return of(services, scheduler, IDLE_NANOS);
+        return of(services, scheduler, IDLE_NANOS, services.leases() instanceof HoldCalls calls ? calls : null);
     }
 
     /** Creates a pool that keeps nothing, and so need not be closed. */
     static ClaimPool none(Services services, Scheduler scheduler) {
-        return of(services, scheduler, 0);
+        return of(services, scheduler, 0, null);
     }
 
-    private static ClaimPool of(Services services, Scheduler scheduler, long idleNanos) {
+    private static ClaimPool of(Services services, Scheduler scheduler, long idleNanos, @Nullable HoldCalls calls) {
+        CombinedCalls combined = new CombinedCalls(calls, scheduler);
         return new ClaimPool(
-                new SpareLeases(services.leases(), scheduler, idleNanos),
+                new SpareLeases(services.leases(), combined, scheduler, idleNanos),
+                combined,
                 new SharedWatchStream(services.watches(), scheduler, idleNanos),
                 Bytes.EMPTY);
     }
 
     /** Returns this pool for claims whose services add a prefix to each key. */
     public ClaimPool in(Bytes prefix) {
-        return new ClaimPool(spares, stream, prefix);
+        return new ClaimPool(spares, combined, stream, prefix);
+    }
+
+    /** Returns a key of a claim as the store has it. */
+    Bytes stored(Bytes key) {
+        return namespace.concat(key);
     }
 
     /**
@@ -60,12 +71,12 @@ public final class ClaimPool {
      * The watcher starts at that revision, because older releases of etcd drop a deletion at the compacted one.
      */
     CompletableFuture<Void> awaitDeletion(Bytes key, long revision) {
-        return stream.watch(KeyRange.single(namespace.concat(key)), revision, response -> true);
+        return stream.watch(KeyRange.single(stored(key)), revision, response -> true);
     }
 
     /** Watches the deletions under a prefix after a revision. See {@link SharedWatchStream#watch} for the result. */
     CompletableFuture<Void> watchDeletions(Bytes prefix, long afterRevision, Listener listener) {
-        return stream.watch(KeyRange.prefix(namespace.concat(prefix)), afterRevision + 1, response -> {
+        return stream.watch(KeyRange.prefix(stored(prefix)), afterRevision + 1, response -> {
             Set<Bytes> deleted = new HashSet<>();
             long revision = 0;
             for (Event event : response.events()) {

@@ -131,7 +131,7 @@ class ClaimPoolTest {
         store.leases.clear();
         store.calls = 0;
         assertThat(call("m").leave()).isNotNull();
-        assertThat(store.calls).isEqualTo(5); // a failed write, its revocation, a spare lease, a grant and a write
+        assertThat(store.calls).isEqualTo(4); // a failed write, its revocation, a grant and a write
     }
 
     @Test

@@ -3,6 +3,8 @@ package dev.quorate.recipe;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.HoldCalls;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.model.Compare;
@@ -13,6 +15,7 @@ import dev.quorate.api.model.DeleteRangeResponse;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.Events;
+import dev.quorate.api.model.GrantsRequest;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.KeyValues;
 import dev.quorate.api.model.LeaseGrantRequest;
@@ -23,6 +26,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ReleaseRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.ResponseOp;
@@ -65,6 +69,12 @@ public final class LeasedStore implements Scheduler {
     /** Whether watchers get no events, as on a member that lags. */
     boolean silent;
 
+    /** Whether the lease service offers {@link HoldCalls}, as a remote one does. */
+    boolean combines;
+
+    /** The names of the calls so far. */
+    final List<String> received = new ArrayList<>();
+
     long revision = 1;
     int calls;
     int openedStreams;
@@ -89,7 +99,11 @@ public final class LeasedStore implements Scheduler {
     }
 
     void refuseNext(String method, EtcdError error) {
-        script(method, call -> CompletableFuture.failedFuture(error.exception()));
+        refuseNext(method, error.exception());
+    }
+
+    void refuseNext(String method, EtcdException failure) {
+        script(method, call -> CompletableFuture.failedFuture(failure));
     }
 
     /** Runs an action between the next call of a method and its answer. The call throws what the action throws. */
@@ -134,8 +148,9 @@ public final class LeasedStore implements Scheduler {
     }
 
     private <T> T proxy(Class<T> type) {
+        Class<?>[] ports = combines ? new Class<?>[] {type, HoldCalls.class} : new Class<?>[] {type};
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> switch (method.getName()) {
+                type.getClassLoader(), ports, (proxy, method, arguments) -> switch (method.getName()) {
                     case "kv", "leases", "watches" -> proxy(method.getReturnType());
                     case "open" -> new Stream((Runnable) arguments[0]);
                     default -> call(method.getName(), arguments[0]);
@@ -144,6 +159,7 @@ public final class LeasedStore implements Scheduler {
 
     private CompletableFuture<Object> call(String method, Object argument) {
         calls++;
+        received.add(method);
         if (outage != null) {
             return CompletableFuture.failedFuture(outage.exception());
         }
@@ -168,9 +184,21 @@ public final class LeasedStore implements Scheduler {
             }
             case "keepAlive" ->
                 new LeaseKeepAliveResponse(header(), (Long) argument, leases.contains(argument) ? 10 : 0);
+            case "release", "grants" -> combine(argument);
             case "revoke" -> revoke((Long) argument);
             default -> throw new AssertionError(method);
         };
+    }
+
+    /** Serves a combined call, and does not list its parts. */
+    private Object combine(Object request) {
+        int listed = received.size();
+        HoldCalls member = HoldCalls.servedBy(services);
+        CompletableFuture<?> response = request instanceof ReleaseRequest release
+                ? member.release(release)
+                : member.grants((GrantsRequest) request);
+        received.subList(listed, received.size()).clear();
+        return response.join();
     }
 
     private RangeResponse range(RangeRequest request) {

@@ -6,6 +6,8 @@ import static dev.quorate.api.rpc.Method.NOT_IDEMPOTENT;
 
 import dev.quorate.api.message.LeaseMessages;
 import dev.quorate.api.model.EmptyRequest;
+import dev.quorate.api.model.GrantsRequest;
+import dev.quorate.api.model.GrantsResponse;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.LeaseGrantResponse;
 import dev.quorate.api.model.LeaseKeepAliveRequest;
@@ -15,10 +17,12 @@ import dev.quorate.api.model.LeaseRevokeRequest;
 import dev.quorate.api.model.LeaseRevokeResponse;
 import dev.quorate.api.model.LeaseTimeToLiveRequest;
 import dev.quorate.api.model.LeaseTimeToLiveResponse;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ReleaseRequest;
 import dev.quorate.api.rpc.Method.Codec;
 import org.apiguardian.api.API;
 
-/** The RPCs of {@code etcdserverpb.Lease}. */
+/** The RPCs of {@code etcdserverpb.Lease} and {@code quoratepb.Holds}. */
 @API(status = API.Status.INTERNAL)
 public final class LeaseMethods {
 
@@ -56,6 +60,20 @@ public final class LeaseMethods {
             IDEMPOTENT,
             Codec.EMPTY,
             new Codec<>(LeaseMessages::leasesResponse, LeaseMessages::write));
+
+    public static final Method<ReleaseRequest, RangeResponse> RELEASE = Method.unary(
+            "quoratepb.Holds/Release",
+            "/v3/holds/release",
+            NOT_IDEMPOTENT,
+            new Codec<>(LeaseMessages::releaseRequest, LeaseMessages::write),
+            KvMethods.RANGE.response());
+
+    public static final Method<GrantsRequest, GrantsResponse> GRANTS = Method.unary(
+            "quoratepb.Holds/Grants",
+            "/v3/holds/grants",
+            NOT_IDEMPOTENT,
+            new Codec<>(LeaseMessages::grantsRequest, LeaseMessages::write),
+            new Codec<>(LeaseMessages::grantsResponse, LeaseMessages::write));
 
     private LeaseMethods() {}
 }

@@ -59,7 +59,7 @@ class LockCostTest implements Scheduler {
             for (int hold = 0; hold < 100; hold++) {
                 release(claims.await(queues, lock, services, () -> true));
             }
-            assertThat(lastIndex(services) - before).isBetween(3L * 100, 3L * 100 + 10); // with unused spare leases
+            assertThat(lastIndex(services) - before).isBetween(3L * 100, 3L * 100 + 25); // with unused spare leases
             assertThat(streams).hasValue(0);
 
             Claim holder = claims.enqueue(services, lock.name(), Bytes.EMPTY);

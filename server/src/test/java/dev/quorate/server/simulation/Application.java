@@ -3,9 +3,11 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.inbound.HoldCalls;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Services;
-import dev.quorate.api.model.LeaseGrantRequest;
+import dev.quorate.api.model.GrantsResponse;
+import dev.quorate.api.model.LeaseGrantResponse;
 import dev.quorate.api.seed.Tally;
 import dev.quorate.client.RemoteServices;
 import dev.quorate.client.RemoteSettings;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +50,7 @@ final class Application {
         List<String> urls = members.stream()
                 .map(member -> ServerSettings.clientUrl(member.id()))
                 .toList();
-        members.forEach(member -> channels.add(new SimulatedChannel(world, process, member)));
+        members.forEach(member -> channels.add(new SimulatedChannel(world, process, member, tally)));
         services = RemoteServices.create(
                 urls,
                 url -> channels.get(urls.indexOf(url)),
@@ -109,17 +112,26 @@ final class Application {
 
     /** Returns a pool whose grants are noted in {@link #spareLeases}. */
     private ClaimPool newPool(Services plain, ClientProcess scheduler) {
-        Leases noting = proxy(
-                Leases.class,
-                (self, method, arguments) -> method.getName().equals("grant")
-                        ? plain.leases().grant((LeaseGrantRequest) arguments[0]).thenApply(granted -> {
-                            spareLeases.add(granted.id());
-                            return granted;
-                        })
-                        : method.invoke(plain.leases(), arguments));
+        Leases leases = plain.leases();
+        Class<?>[] ports = leases instanceof HoldCalls
+                ? new Class<?>[] {Leases.class, HoldCalls.class}
+                : new Class<?>[] {Leases.class};
+        Object noting = Proxy.newProxyInstance(Leases.class.getClassLoader(), ports, (self, method, arguments) -> {
+            Object result = method.invoke(plain.leases(), arguments);
+            return method.getName().startsWith("grant")
+                    ? ((CompletableFuture<?>) result).thenApply(this::noteSpares)
+                    : result;
+        });
         InvocationHandler withLeases = (self, method, arguments) ->
                 method.getName().equals("leases") ? noting : method.invoke(plain, arguments);
         return ClaimPool.of(proxy(Services.class, withLeases), scheduler);
+    }
+
+    private Object noteSpares(Object response) {
+        List<LeaseGrantResponse> all =
+                response instanceof GrantsResponse batch ? batch.leases() : List.of((LeaseGrantResponse) response);
+        all.forEach(granted -> spareLeases.add(granted.id()));
+        return response;
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {

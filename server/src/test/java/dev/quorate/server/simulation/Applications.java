@@ -89,7 +89,8 @@ final class Applications {
 
     private Use newUse(Application app) {
         return switch (world.dice(15)) {
-            case 0, 1, 2, 3 -> new LockUse(app, holds, "r-lock" + world.dice(3));
+            case 0 -> new LockUse(app, holds, "r-lock" + world.dice(9), world.dice(12));
+            case 1, 2, 3 -> new LockUse(app, holds, "r-lock" + world.dice(3));
             case 4 -> new LeadUse(app, holds);
             case 5 -> new RegistrationUse(app, holds, Bytes.utf8("r-service/" + ++registered));
             case 6, 7, 8 -> new WatchUse(app, someRange());

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** Rules between the holders of a lock or a leadership, in all applications. */
 final class Holds {
@@ -113,6 +114,12 @@ final class Holds {
                     ? member.services().leases().revoke(key.lease())
                     : member.services().kv().deleteRange(DeleteRangeRequest.of(KeyRange.single(key.key())));
         }
+    }
+
+    /** Deletes the key of a hold, as an operator may. */
+    CompletableFuture<?> evict(Application app, KeyValue key) {
+        evicted.add(key.lease());
+        return app.services.kv().deleteRange(DeleteRangeRequest.of(KeyRange.single(key.key())));
     }
 
     /** Revokes the latest spare lease of an application, as an operator may. A claim may have taken it. */

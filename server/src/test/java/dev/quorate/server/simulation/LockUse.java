@@ -10,11 +10,18 @@ final class LockUse implements Use {
     private final Holds holds;
     private final String name;
     private Claim claim;
+    private final int repeats;
     private boolean acquired;
     private boolean closed;
     private boolean ended;
 
     LockUse(Application app, Holds holds, String name) {
+        this(app, holds, name, 0);
+    }
+
+    /** Starts a series of brief holds, which makes the client grant its leases in batches. */
+    LockUse(Application app, Holds holds, String name, int repeats) {
+        this.repeats = repeats;
         this.app = app;
         this.holds = holds;
         this.name = name;
@@ -37,13 +44,24 @@ final class LockUse implements Use {
             } else if (failure == null) {
                 acquired = true;
                 holds.write(app, name, next);
-                app.process.after(workMillis(app), this::close);
+                work();
             } else {
                 app.require(Claim.isExpiry(failure), "a waiter fails only if it has lost its key or lease", failure);
                 claim = enqueue();
             }
         });
         return next;
+    }
+
+    private void work() {
+        if (repeats == 0) {
+            app.process.after(workMillis(app), this::close);
+        } else if (app.world.dice(10) == 0) {
+            app.when(holds.evict(app, claim.key()), (deleted, failure) -> close());
+        } else {
+            close();
+            app.uses.add(new LockUse(app, holds, name, repeats - 1));
+        }
     }
 
     @Override
@@ -83,6 +101,10 @@ final class LockUse implements Use {
         }
         app.when(claim.revoked(), (nothing, failure) -> {
             ended = true;
+            if (acquired && timely && claim.wasLost()) {
+                app.tally.count(RecipeEvent.LOSS_FOUND_BY_RELEASE);
+                app.require(holds.isEvicted(claim.key()), "a release does not take its own revocation for a loss");
+            }
             app.require(failure == null && !(acquired && holds.exists(claim.key())), "a released key is gone", failure);
         });
     }

@@ -4,6 +4,7 @@ package dev.quorate.server.simulation;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.HoldCalls;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.model.WatchResponse;
@@ -35,6 +36,8 @@ final class ServedCall {
             bind(LeaseMethods.GRANT, (api, request) -> api.leases().grant(request)),
             bind(LeaseMethods.REVOKE, (api, request) -> api.leases().revoke(request.id())),
             bind(LeaseMethods.KEEP_ALIVE, (api, request) -> api.leases().keepAlive(request.id())),
+            bind(LeaseMethods.RELEASE, (api, request) -> HoldCalls.servedBy(api).release(request)),
+            bind(LeaseMethods.GRANTS, (api, request) -> HoldCalls.servedBy(api).grants(request)),
             bind(ClusterMethods.MEMBER_LIST, (api, request) -> api.cluster().memberList(request.linearizable())),
             Map.entry("grpc.health.v1.Health/Check", (api, request) -> CompletableFuture.completedFuture(Bytes.EMPTY)));
 

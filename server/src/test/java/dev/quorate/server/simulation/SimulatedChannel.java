@@ -5,8 +5,11 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.inbound.HoldCalls;
 import dev.quorate.api.rpc.KvMethods;
+import dev.quorate.api.rpc.LeaseMethods;
 import dev.quorate.api.rpc.Method;
+import dev.quorate.api.seed.Tally;
 import dev.quorate.client.channel.CallOptions;
 import dev.quorate.client.channel.Channel;
 import java.util.ArrayDeque;
@@ -34,6 +37,7 @@ final class SimulatedChannel implements Channel {
     private final ServerWorld world;
     private final ClientProcess client;
     private final ServerMember member;
+    private final Tally<RecipeEvent> tally;
     private final List<Connection> connections = new ArrayList<>(); // also broken ones with requests in flight
     private @Nullable Connection current;
     private long requestsHeldUntilNanos;
@@ -42,7 +46,8 @@ final class SimulatedChannel implements Channel {
     private int lostResponsesLeft;
     private boolean closed;
 
-    SimulatedChannel(ServerWorld world, ClientProcess client, ServerMember member) {
+    SimulatedChannel(ServerWorld world, ClientProcess client, ServerMember member, Tally<RecipeEvent> tally) {
+        this.tally = tally;
         this.world = world;
         this.client = client;
         this.member = member;
@@ -151,6 +156,7 @@ final class SimulatedChannel implements Channel {
         final Queue<Packet> late = new ArrayDeque<>();
         final List<ClientCall> calls = new ArrayList<>();
         final List<ServedCall> served = new ArrayList<>();
+        final boolean earlierRelease = world.dice(10) == 0; // so a reconnect may be an upgrade or a downgrade
         boolean abandoned; // no further message is sent
         boolean ended; // the client knows that
 
@@ -240,6 +246,7 @@ final class SimulatedChannel implements Channel {
         private final @Nullable Future<?> deadline;
         private @Nullable ServedCall served;
         private int allowed = 1;
+        private boolean losesResponse;
         private int unreadResponses;
         private boolean ended;
 
@@ -269,7 +276,38 @@ final class SimulatedChannel implements Channel {
             }
         }
 
+        /** Draws the fate of a combined call. Returns whether the member serves it now. */
+        private boolean admitsCombined(Bytes request) {
+            int fate = world.dice(40);
+            if (connection.earlierRelease) {
+                tally.count(RecipeEvent.COMBINED_CALL_MISSING);
+                onEnd(new EtcdException(StatusCode.UNIMPLEMENTED, "unknown service quoratepb.Holds"), false);
+            } else if (fate == 0) {
+                tally.count(RecipeEvent.COMBINED_CALL_REFUSED);
+                onEnd(EtcdError.PERMISSION_DENIED.exception(), false);
+            } else if (fate < 4 && method.equals(LeaseMethods.RELEASE)) {
+                tally.count(RecipeEvent.COMBINED_CALL_LATE);
+                ServerProcess server = Objects.requireNonNull(connection.server);
+                connection.late.add(new Packet(world.nanos() + world.dice(400) * MILLI, () -> {
+                    var unused = HoldCalls.servedBy(server.services())
+                            .release(LeaseMethods.RELEASE.request().decode(request));
+                }));
+            } else {
+                tally.count(
+                        method.equals(LeaseMethods.RELEASE)
+                                ? RecipeEvent.COMBINED_RELEASE
+                                : RecipeEvent.COMBINED_GRANTS);
+                losesResponse = fate < 6;
+                return true;
+            }
+            return false;
+        }
+
         private void serve(Bytes request) {
+            if ((method.equals(LeaseMethods.RELEASE) || method.equals(LeaseMethods.GRANTS))
+                    && !admitsCombined(request)) {
+                return;
+            }
             if (lateWritesLeft > 0 && method.equals(KvMethods.TXN)) {
                 lateWritesLeft--;
                 ServerProcess server = Objects.requireNonNull(connection.server);
@@ -325,6 +363,11 @@ final class SimulatedChannel implements Channel {
 
         @Override
         public void onResponse(Bytes response) {
+            if (losesResponse) {
+                tally.count(RecipeEvent.COMBINED_RESPONSE_LOST);
+                onEnd(EtcdError.TIMEOUT.exception(), false);
+                return;
+            }
             if (lostResponsesLeft > 0 && method.equals(KvMethods.TXN)) {
                 lostResponsesLeft--;
                 onEnd(EtcdError.TIMEOUT.exception(), false);

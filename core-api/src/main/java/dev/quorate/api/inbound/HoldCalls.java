@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.api.inbound;
+
+import dev.quorate.api.model.GrantsRequest;
+import dev.quorate.api.model.GrantsResponse;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ReleaseRequest;
+import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
+
+/**
+ * Calls that only combine those of {@link Kv} and {@link Leases}, to save round trips. The lease service of a remote
+ * cluster implements this too. A wrapper of that service hides it, and so receives the separate calls. Thread-safe.
+ */
+@API(status = API.Status.INTERNAL)
+public interface HoldCalls {
+    /** Largest number of leases in one request. */
+    int GRANTS_MAX = 16;
+
+    /** Returns the server's side. The given services check, limit and audit each of the separate calls. */
+    static HoldCalls servedBy(Services services) {
+        return new ServedHoldCalls(services);
+    }
+
+    /**
+     * Reads a key from the member's own store, and revokes the lease if the key has the create revision.
+     *
+     * @return the read, without the value. Fails as the read or the revocation does
+     */
+    CompletableFuture<RangeResponse> release(ReleaseRequest request);
+
+    /** Grants leases concurrently. Fails only if all grants do, with the error of the first. */
+    CompletableFuture<GrantsResponse> grants(GrantsRequest request);
+}
