@@ -9,6 +9,7 @@ import dev.quorate.Change;
 import dev.quorate.CompactedException;
 import dev.quorate.Entry;
 import dev.quorate.Hold;
+import dev.quorate.HoldLostException;
 import dev.quorate.Quorate;
 import dev.quorate.QuorateBuilder;
 import dev.quorate.QuorateException;
@@ -186,6 +187,21 @@ class TestClusterTest {
             cluster.restart(behind);
 
             assertThat(behind.client(TestClusterTest::patient).list("key")).hasSize(50);
+        }
+    }
+
+    @Test
+    void faultsReachTheLocksOfABusyClient() throws InterruptedException {
+        try (TestCluster cluster = TestCluster.start(1)) {
+            Quorate store = patient(cluster).namespace("shop/");
+            for (int i = 0; i < 10; i++) {
+                store.lock("lock").close();
+            }
+            cluster.loseNextResponse("shop/lock");
+            Hold hold = store.lock("lock");
+            assertThat(cluster.lostResponses()).isEqualTo(1);
+            cluster.expire(hold);
+            assertThatThrownBy(hold::close).isInstanceOf(HoldLostException.class);
         }
     }
 
