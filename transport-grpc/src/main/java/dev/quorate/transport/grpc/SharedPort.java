@@ -294,9 +294,8 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         private void toHttp(ChannelHandlerContext context, boolean http2) {
             connections.identified(context.channel(), false);
             http.take(context, http2);
-            if (http2) {
-                context.pipeline().addAfter(context.name(), null, new WholeFrames(limits.requests()));
-            }
+            ChannelHandler reads = http2 ? new WholeFrames(limits.requests()) : new RecentRequests.Http1();
+            context.pipeline().addAfter(context.name(), null, reads);
             for (String name : context.pipeline().names()) {
                 ChannelHandler handler = context.pipeline().get(name);
                 if (handler != null && handler.getClass().getName().startsWith("io.grpc.")) {

@@ -52,7 +52,7 @@ final class WholeFrames extends ChannelInboundHandlerAdapter {
                 complete(context, rest, in);
             }
             if (in.isReadable() && !ended) {
-                int whole = scan(in);
+                int whole = scan(context, in);
                 if (whole > 0) {
                     context.fireChannelRead(in.readRetainedSlice(whole));
                 }
@@ -75,7 +75,7 @@ final class WholeFrames extends ChannelInboundHandlerAdapter {
             begun.capacity(Math.max(begun.writerIndex() + count, Math.min(2 * begun.capacity(), end + scannedBytes)));
         }
         begun.writeBytes(in, count);
-        if (scan(begun) > 0) {
+        if (scan(context, begun) > 0) {
             rest = null;
             release();
             context.fireChannelRead(begun);
@@ -89,7 +89,7 @@ final class WholeFrames extends ChannelInboundHandlerAdapter {
     }
 
     /** Returns the number of bytes that can be passed on. The decoder gets frames that are too long, to refuse them. */
-    private int scan(ByteBuf bytes) {
+    private int scan(ChannelHandlerContext context, ByteBuf bytes) {
         int whole = 0;
         while (bytes.readableBytes() - scannedBytes >= HEAD_BYTES) {
             int at = bytes.readerIndex() + scannedBytes;
@@ -101,6 +101,9 @@ final class WholeFrames extends ChannelInboundHandlerAdapter {
                 break;
             }
             byte type = bytes.getByte(at + 3);
+            if (type == Http2FrameTypes.DATA || type == Http2FrameTypes.HEADERS) {
+                RecentRequests.received(context);
+            }
             inBlock = (type == Http2FrameTypes.HEADERS || (inBlock && type == Http2FrameTypes.CONTINUATION))
                     && (bytes.getByte(at + 4) & Http2Flags.END_HEADERS) == 0;
             scannedBytes += HEAD_BYTES + length;

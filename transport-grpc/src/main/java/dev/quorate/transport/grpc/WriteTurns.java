@@ -19,7 +19,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A turn grows with the bytes that the client has sent since the previous turn began. Large requests make a round of
  * the event loop long, so with short turns a client's lists would starve beside its own writes. Turns that are always
- * long would delay each small request beside a flood of lists.
+ * long would delay each small request beside a flood of lists. So a turn also stays short while other connections of
+ * the event loop have requests.
  */
 final class WriteTurns extends ChannelDuplexHandler {
     private static final int TURN_BYTES_MIN = 256 << 10;
@@ -34,6 +35,7 @@ final class WriteTurns extends ChannelDuplexHandler {
     private long turnBytes = TURN_BYTES_MIN;
     private long writtenBytes;
     private long readBytes; // since the start of this turn
+    private boolean paused;
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
@@ -43,9 +45,11 @@ final class WriteTurns extends ChannelDuplexHandler {
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        long before = writtenBytes;
         writtenBytes += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
-        if (before < turnBytes && writtenBytes >= turnBytes) {
+        if (!paused
+                && writtenBytes >= TURN_BYTES_MIN
+                && (writtenBytes >= turnBytes || RecentRequests.onAnotherConnection(context))) {
+            paused = true;
             setWritable(context.channel(), false);
             // Unlike an ordinary task, a scheduled one runs only after the event loop has polled its sockets.
             context.executor().schedule(() -> startTurn(context.channel()), 0, TimeUnit.NANOSECONDS);
@@ -57,6 +61,7 @@ final class WriteTurns extends ChannelDuplexHandler {
         turnBytes = Math.max(TURN_BYTES_MIN, Math.min(TURN_BYTES_MAX, WRITTEN_PER_READ * readBytes));
         readBytes = 0;
         writtenBytes = 0;
+        paused = false;
         setWritable(channel, true);
     }
 

@@ -3,12 +3,22 @@ package dev.quorate.transport.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.memory.MemoryBudget;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.DefaultChannelId;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.netty.util.concurrent.MockTicker;
+import io.netty.util.concurrent.Ticker;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A writer that, like HTTP/2, continues for as long as the channel is writable. */
@@ -24,7 +34,32 @@ class WriteTurnsTest {
             promise.setSuccess();
         }
     };
-    private final EmbeddedChannel channel = new EmbeddedChannel(fastClient, new WriteTurns());
+    private final MockTicker clock = Ticker.newMockTicker();
+    private final EmbeddedChannel channel = connection(fastClient, new WriteTurns());
+
+    /** The thread of the test is the event loop of all its connections. */
+    @BeforeEach
+    void forgetEarlierConnections() {
+        FastThreadLocal.removeAll();
+    }
+
+    private EmbeddedChannel connection(ChannelHandler... handlers) {
+        return EmbeddedChannel.builder()
+                .channelId(DefaultChannelId.newInstance())
+                .ticker(clock)
+                .handlers(handlers)
+                .build();
+    }
+
+    /** Receives the preface and one frame of HTTP/2. */
+    private static void receive(EmbeddedChannel connection, byte type) {
+        ByteBuf bytes = Unpooled.buffer().writeBytes(Http2CodecUtil.connectionPrefaceBuf());
+        bytes.writeMedium(8).writeByte(type).writeByte(0).writeInt(1).writeLong(0);
+        connection.pipeline().addLast(new WholeFrames(new MemoryBudget(64 << 20).requests()));
+        connection.writeInbound(bytes);
+        connection.releaseInbound();
+        connection.pipeline().removeLast();
+    }
 
     /** Runs one round of the event loop, which first reads requests, and returns the written bytes. */
     private int round(int requests, int requestBytes) {
@@ -65,6 +100,35 @@ class WriteTurnsTest {
             unsent -= round(3, objectBytes);
         }
         assertThat(rounds).isLessThanOrEqualTo(4);
+    }
+
+    @Test
+    void keepsTurnsShortForASecondAfterARequestOfAnotherConnection() {
+        round(0, 0);
+        receive(connection(), Http2FrameTypes.DATA);
+        assertThat(round(4, FRAME_BYTES)).isEqualTo(SHORT_TURN_BYTES);
+        clock.advanceMillis(999);
+        receive(channel, Http2FrameTypes.DATA);
+        receive(channel, Http2FrameTypes.DATA);
+        assertThat(round(4, FRAME_BYTES)).isEqualTo(SHORT_TURN_BYTES);
+        clock.advanceMillis(1);
+        assertThat(round(4, FRAME_BYTES)).isEqualTo(LONG_TURN_BYTES);
+    }
+
+    @Test
+    void keepsTurnsShortBesideHttp1() {
+        round(0, 0);
+        assertThat(connection(new RecentRequests.Http1()).writeInbound("GET /health"))
+                .isTrue();
+        assertThat(round(4, FRAME_BYTES)).isEqualTo(SHORT_TURN_BYTES);
+    }
+
+    @Test
+    void pingsAndWindowUpdatesOfOtherConnectionsLeaveTurnsLong() {
+        round(0, 0);
+        receive(connection(), Http2FrameTypes.PING);
+        receive(connection(), Http2FrameTypes.WINDOW_UPDATE);
+        assertThat(round(4, FRAME_BYTES)).isEqualTo(LONG_TURN_BYTES);
     }
 
     @Test
