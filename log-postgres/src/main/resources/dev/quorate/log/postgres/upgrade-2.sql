@@ -68,6 +68,40 @@ BEGIN
   clock := extract(epoch FROM clock_timestamp()) * 1000000;
 END $$;
 
+-- Answers the usual read with one query, or with two if the caller lacks a few small rows. These queries make all checks
+-- of state_v1 and match_v1, which handle every other case and name its cause. As there, the table store is locked first.
+CREATE OR REPLACE FUNCTION "quorate".read_v1(store_id bigint, known bigint, known_link bytea,
+  OUT identity text, OUT clock bigint, OUT match text, OUT head bigint, OUT page bytea)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE settings text := "quorate".configure_v1(false); last bigint; last_link bytea;
+BEGIN
+  SELECT concat_ws('/', (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint, '"quorate".log'::regclass::oid, s.xmins[1],
+        split_part(pg_relation_filepath('"quorate".log'), '/', -2)),
+      (date_part('epoch', clock_timestamp()) * 1000000)::bigint, 'PRESENT'::text,
+      (SELECT n FROM "quorate".durable ORDER BY n DESC LIMIT 1), ''::bytea, l.n, l.link
+    INTO identity, clock, match, head, page, last, last_link
+    FROM (SELECT ARRAY(SELECT CASE WHEN id = -store_id AND id > 0 AND format = 2 THEN xmin END FROM "quorate".store) AS xmins OFFSET 0) s,
+      (SELECT n, link FROM "quorate".log ORDER BY n DESC LIMIT 1) l
+    WHERE NOT pg_is_in_recovery() AND cardinality(s.xmins) = 1 AND num_nulls(s.xmins[1],
+      coalesce((SELECT n FROM "quorate".snapshot ORDER BY n DESC LIMIT 1), (SELECT n FROM "quorate".log WHERE n = 0)),
+      to_regclass('"quorate".store_pkey'), to_regclass('"quorate".log_pkey'), to_regclass('"quorate".durable_pkey'),
+      to_regclass('"quorate".snapshot_pkey'), to_regclass('"quorate".part_pkey')) = 0;
+  IF head <= last AND known = last AND known_link = last_link THEN
+    RETURN;
+  ELSIF head <= last AND last - known BETWEEN 1 AND 16 THEN
+    SELECT string_agg(CASE WHEN n = known OR n > head THEN ''
+        ELSE int8send(n) || int4send(length(link)) || link || int4send(length(data)) || data END, '' ORDER BY n)
+      INTO page FROM "quorate".log
+      WHERE n BETWEEN known AND last AND CASE n WHEN known THEN link = known_link ELSE length(data) <= 131072 END
+      HAVING count(*) > last - known;
+    IF FOUND THEN RETURN; END IF;
+  ELSIF (head <= last) IS NOT TRUE THEN
+    SELECT s.identity, s.clock, s.head, s.last, s.last_link INTO identity, clock, head, last, last_link FROM "quorate".state_v1(store_id) s;
+  END IF;
+  match := "quorate".match_v1(known, known_link, last, last_link);
+  page := CASE match WHEN 'PRESENT' THEN "quorate".page_v1(known, head) ELSE '' END;
+END $$;
+
 -- The first transaction numbers and stamps the row under the lock. The second one makes it durable without the lock, so
 -- that all instances share their flushes. If own_link is set, head is the new row, and the page ends before it.
 -- In format 2, expected has a prefix, so that a backend that still runs the former procedure appends nothing.

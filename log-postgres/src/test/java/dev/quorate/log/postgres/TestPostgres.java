@@ -363,6 +363,11 @@ public final class TestPostgres implements AutoCloseable {
         return pooled;
     }
 
+    /** Waits briefly for notifications on a connection that listens, and returns their payloads. */
+    public static List<String> notifications(Connection connection) throws SQLException {
+        return new Session(connection).awaitNotifications(100);
+    }
+
     /** Returns the server's log. */
     public String log() {
         try {
