@@ -68,13 +68,8 @@ class HoldCallsTest {
                 if (i % 2 == 0) {
                     store.delete(key);
                 } else {
-                    long lease = store.services()
-                            .kv()
-                            .range(RangeRequest.of(key))
-                            .join()
-                            .kvs()
-                            .get(0)
-                            .lease();
+                    // A read of the key would stay in the cache of a proxy, which a revocation does not clear.
+                    long lease = Long.parseUnsignedLong(key.toUtf8().substring("m/".length()), 16);
                     store.services().leases().revoke(lease).join();
                 }
                 assertThatThrownBy(hold::close).isInstanceOf(HoldLostException.class);
