@@ -17,8 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The combined calls of a remote client and its batches of spare leases, in virtual time. The TTL is 10 s. */
 class CombinedCallsTest {
-    private static final EtcdException MISSING = new EtcdException(StatusCode.UNIMPLEMENTED, "unknown service");
-
     private final LeasedStore store = new LeasedStore();
     private final ClaimPool pool;
     private final Claims claims;
@@ -157,7 +155,7 @@ class CombinedCallsTest {
     @Test
     void followsADowngradeAndAnUpgrade() {
         assertThat(release(lock())).containsExactly("release");
-        store.refuseNext("release", MISSING);
+        store.refuseNext("release", new EtcdException(StatusCode.UNIMPLEMENTED, "unknown service"));
         assertThat(release(lock())).containsExactly("release", "range", "revoke");
         assertThat(hold(50)).containsOnly("grant", "txn", "range", "revoke");
         store.pass(30_000);
