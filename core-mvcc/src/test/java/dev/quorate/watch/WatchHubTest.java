@@ -18,6 +18,8 @@ import dev.quorate.mvcc.RevisionChanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Rules of watches, as in etcd v3.7.1. */
@@ -70,6 +72,23 @@ class WatchHubTest {
                 .map(event -> event.type() + " " + event.kv().key().toUtf8() + "@"
                         + event.kv().modRevision())
                 .toList();
+    }
+
+    @Test
+    void servesOtherThreadsWhileItReportsThePresentRanges() {
+        stream.create(watch("present"));
+        List<String> reported = new ArrayList<>();
+
+        hub.observeRanges(range -> {
+            reported.add(range.key().toUtf8());
+            if (reported.size() == 1) {
+                CompletableFuture.runAsync(() -> stream.create(watch("new")))
+                        .orTimeout(20, TimeUnit.SECONDS)
+                        .join();
+            }
+        });
+
+        assertThat(reported).containsExactly("present", "new");
     }
 
     @Test
