@@ -25,12 +25,14 @@ final class RowEffects {
     private final Lessor lessor;
     private final Set<Bytes> created = new HashSet<>(); // leased keys of recent own rows
     private long createdBytes;
+    private boolean revokes; // the command that is being applied
 
     RowEffects(Lessor lessor) {
         this.lessor = lessor;
     }
 
     void applying(Command<?> command) {
+        revokes = command instanceof Command.LeaseRevoke;
         if (observer != null) {
             observer.needs(urgencyOf(command));
         }
@@ -48,9 +50,12 @@ final class RowEffects {
                 : Urgency.IMMEDIATE;
     }
 
-    /** A young hold has no watch, and looks for its key in the local copy when it is closed. */
+    /**
+     * A young hold has no watch, and looks for its key in one instance's copy when it is closed. Behind a proxy, that
+     * may be any instance. So only what looks like its own release can wait.
+     */
     void detached(Bytes key) {
-        if (!created.remove(key) && observer != null) {
+        if (!(created.remove(key) && revokes) && observer != null) {
             observer.needs(Urgency.IMMEDIATE);
         }
     }

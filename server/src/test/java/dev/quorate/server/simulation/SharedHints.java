@@ -32,6 +32,8 @@ final class SharedHints extends SharedScript {
 
         SharedLeases.Held lease = grant(writer);
         requireLate(writer, reader, put(writer, lease.id));
+        requirePrompt(writer, reader, delete(writer)); // behind a proxy, its holder reads from any instance
+        requireLate(writer, reader, put(writer, lease.id));
         requireLate(writer, reader, world.leases.revoke(writer, lease));
         lease = grant(reader);
         world.get(put(reader, lease.id));
