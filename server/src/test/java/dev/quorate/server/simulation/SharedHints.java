@@ -81,7 +81,7 @@ final class SharedHints extends SharedScript {
         long statements = database.statements - database.partStatements;
         renew(leases);
         long sent = database.statements - database.partStatements - statements;
-        world.require(sent <= 4 * 10 * leases.size(), "a renewal wakes no other instance", sent);
+        world.require(sent <= 4L * 10 * leases.size(), "a renewal wakes no other instance", sent);
         world.require(leases.stream().noneMatch(SharedLeases.Held::hasEnded), "a renewed lease stays");
         database.faultsPerMille = world.dice(2) * 30;
         database.hints = world.dice(3) > 0;
