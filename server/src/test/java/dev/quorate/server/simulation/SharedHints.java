@@ -78,6 +78,13 @@ final class SharedHints extends SharedScript {
         List<SharedLeases.Held> leases =
                 world.instances.stream().map(one -> world.leases.grant(one, 5)).toList();
         world.pass(SECOND);
+        if (world.dice(2) == 0) { // instances that miss a hint poll until the next one
+            database.hints = false;
+            world.get(put(any()));
+            world.pass(SECOND);
+            database.hints = true;
+            renew(leases);
+        }
         long statements = database.statements - database.partStatements;
         renew(leases);
         long sent = database.statements - database.partStatements - statements;

@@ -15,6 +15,8 @@ final class Announcer implements Replica.Observer {
     private static final long LATE_NANOS = Loop.SECOND / 25;
 
     private static final int CROWD = 6;
+    /** An instance that has missed a hint polls until the next one, so even renewals get one this often. */
+    private static final long SILENCE_NANOS = 5 * Loop.SECOND;
 
     private final SharedLog log;
     private final Fold fold;
@@ -25,12 +27,14 @@ final class Announcer implements Replica.Observer {
     private long lateRow; // the last one that waits for its hint; 0 for none
     private long waits;
     private boolean heard;
+    private long hintedNanos; // when a hint was last heard or planned
 
     Announcer(SharedLog log, Fold fold, Interests interests, Loop loop) {
         this.log = log;
         this.fold = fold;
         this.interests = interests;
         this.loop = loop;
+        hintedNanos = loop.now();
     }
 
     /** Returns whether renewals go without hints, whose cost would grow with the square of the instances. */
@@ -57,7 +61,7 @@ final class Announcer implements Replica.Observer {
 
     @Override
     public void needs(Urgency urgency) {
-        if (row == 0 || (urgency == Urgency.TIMERS && skipsRenewals())) {
+        if (row == 0 || (urgency == Urgency.TIMERS && skipsRenewals() && loop.now() - hintedNanos < SILENCE_NANOS)) {
             return;
         } else if (urgency == Urgency.IMMEDIATE) {
             log.announce(row, bytes);
@@ -72,11 +76,13 @@ final class Announcer implements Replica.Observer {
             });
         }
         lateRow = row;
+        hintedNanos = loop.now();
     }
 
     /** Any hint makes the instances read the earlier rows too. */
     void heard(long hintedRow) {
         heard = true;
+        hintedNanos = loop.now();
         lateRow = hintedRow >= lateRow ? 0 : lateRow;
     }
 

@@ -77,7 +77,7 @@ class StoredBytesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "0802", "0802" + HEAD, "0803" + HEAD, "0801" + HEAD + "0804 0800 1200"})
+    @ValueSource(strings = {"", "0802", "0802" + HEAD, "0803" + HEAD, "0801" + HEAD + "0805 0800 1200"})
     void rejectsARowThatItDoesNotUnderstand(String stored) {
         assertThatThrownBy(() -> Batch.decode(row(hex(stored)))).isInstanceOf(SharedLogException.class);
     }
