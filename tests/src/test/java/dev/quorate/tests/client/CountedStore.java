@@ -44,10 +44,8 @@ final class CountedStore implements AutoCloseable {
     }
 
     static TestPostgres startServer() {
-        TestPostgres server = TestPostgres.newest(
-                "shared_preload_libraries = pg_stat_statements",
-                "pg_stat_statements.track = all",
-                "scram_iterations = 1"); // one JVM makes the logins of all instances
+        TestPostgres server =
+                TestPostgres.newest("shared_preload_libraries = pg_stat_statements", "pg_stat_statements.track = all");
         server.admin().sql("CREATE EXTENSION pg_stat_statements");
         return server;
     }
