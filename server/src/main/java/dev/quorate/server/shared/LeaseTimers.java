@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 
 /**
  * Times the leases on the clock of this instance, and makes the leader's commands for them. Confined to the log's
- * thread.
+ * steps.
  *
  * <p>A timer starts when a grant or a renewal is applied, and so after its client has sent it. An overdue lease is
  * expired only after a later append has succeeded at once, which shows that a renewal would have succeeded too.

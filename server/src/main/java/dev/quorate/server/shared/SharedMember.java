@@ -37,7 +37,7 @@ public record SharedMember(Member member, SharedConsensus log) {
      *
      * @param engine is empty
      * @param log is open
-     * @param loop one thread, which folds and applies the log
+     * @param loop one thread, for the timers and the deferred steps of the log
      * @param spoolFolder takes a downloaded snapshot; null to keep that in memory
      */
     public record Ports(

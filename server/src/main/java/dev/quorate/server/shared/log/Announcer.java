@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLog.Row;
 import dev.quorate.server.shared.log.Replica.Urgency;
+import dev.quorate.server.shared.loop.Loop;
 
 /**
  * Decides when to hint an own row of format 2. A hint makes every instance query, so rows that nobody awaits share a

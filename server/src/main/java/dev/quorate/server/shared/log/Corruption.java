@@ -3,6 +3,7 @@ package dev.quorate.server.shared.log;
 
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.server.shared.loop.Loop;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,7 @@
 package dev.quorate.server.shared.log;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.server.shared.loop.Loop;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

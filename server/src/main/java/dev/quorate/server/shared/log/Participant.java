@@ -20,6 +20,8 @@ import dev.quorate.raft.spi.SharedLog.Tail;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.raft.spi.SharedLogException.Kind;
 import dev.quorate.server.shared.log.Phase.Unlogged;
+import dev.quorate.server.shared.loop.Lane;
+import dev.quorate.server.shared.loop.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

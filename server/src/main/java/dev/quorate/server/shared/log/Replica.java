@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** The local state to which a shared log is applied. Only the log's thread calls it. */
+/** The local state to which a shared log is applied. Only the log's steps call it. */
 @API(status = API.Status.INTERNAL)
 public interface Replica {
     /** The largest default quota of a store in memory. */

@@ -9,6 +9,7 @@ import dev.quorate.raft.spi.SharedLog.Row;
 import dev.quorate.raft.spi.SharedLog.StoredSnapshot;
 import dev.quorate.raft.spi.SharedLog.Tail;
 import dev.quorate.raft.spi.SharedLogException;
+import dev.quorate.server.shared.loop.Lane;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -13,6 +13,7 @@ import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.MemberProgress;
 import dev.quorate.raft.spi.Random;
 import dev.quorate.raft.spi.SharedLog;
+import dev.quorate.server.shared.loop.Loop;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -122,7 +123,7 @@ public final class SharedConsensus implements Consensus {
         return raise.thenCompose(revision -> revision);
     }
 
-    /** Returns the last row that the fold has taken. Only for the log's thread. */
+    /** Returns the last row that the fold has taken. Only between the log's steps. */
     public SharedLog.Position position() {
         return participant.fold.position;
     }

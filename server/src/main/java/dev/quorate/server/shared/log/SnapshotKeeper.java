@@ -10,6 +10,8 @@ import dev.quorate.raft.spi.SharedLog.Position;
 import dev.quorate.raft.spi.SharedLog.Pruned;
 import dev.quorate.raft.spi.SharedLog.StoredSnapshot;
 import dev.quorate.raft.spi.SharedLogException;
+import dev.quorate.server.shared.loop.Lane;
+import dev.quorate.server.shared.loop.Loop;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -9,6 +9,7 @@ import dev.quorate.raft.spi.SharedLog.Position;
 import dev.quorate.raft.spi.SharedLog.Server;
 import dev.quorate.raft.spi.SharedLog.StoredSnapshot;
 import dev.quorate.raft.spi.SharedLogException;
+import dev.quorate.server.shared.loop.Lane;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

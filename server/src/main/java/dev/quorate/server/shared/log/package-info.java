@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * Consensus on the rows of a shared database (ADR 0048). One thread runs all of it, and never waits for the database.
+ * Consensus on the rows of a shared database (ADR 0048). It runs one step at a time, and never waits for the database.
  */
 @NullMarked
 package dev.quorate.server.shared.log;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.shared.log;
+package dev.quorate.server.shared.loop;
 
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.problem.ProblemCode;
@@ -11,10 +11,12 @@ import dev.quorate.raft.spi.SharedLogException.Kind;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** One kind of call to the database: one at a time, with a growing pause after failures. Confined to the loop. */
-final class Lane {
+@API(status = API.Status.INTERNAL)
+public final class Lane {
     private static final long PAUSE_NANOS_MIN = Loop.SECOND / 100;
     private static final long PAUSE_NANOS_MAX = Loop.SECOND / 2;
     private static final long UNAVAILABLE_NANOS = 3 * Loop.SECOND;
@@ -27,29 +29,27 @@ final class Lane {
     private long sinceNanos; // of the first call after the last success
     private @Nullable SharedLogException failure;
 
-    Lane(Loop loop, Random random) {
+    public Lane(Loop loop, Random random) {
         this.loop = loop;
         this.random = random;
     }
 
-    boolean isFree() {
+    public boolean isFree() {
         return !busy;
     }
 
     /** Returns the failure of the last call, or null. */
-    @Nullable
-    SharedLogException failure() {
+    public @Nullable SharedLogException failure() {
         return failure;
     }
 
     /** Returns for how long calls have been pending or failing. */
-    long waitedNanos() {
+    public long waitedNanos() {
         return busy || failure != null ? loop.now() - sinceNanos : 0;
     }
 
     /** Returns why the calls do not succeed, unless that has only just begun and may pass. */
-    @Nullable
-    SharedLogException trouble() {
+    public @Nullable SharedLogException trouble() {
         boolean lasts = waitedNanos() > UNAVAILABLE_NANOS;
         if (failure != null) {
             return lasts || failure.kind() == Kind.UNUSABLE ? failure : null;
@@ -61,12 +61,12 @@ final class Lane {
     }
 
     /** Ignores the result of the pending call, which may come from a history that has ended. */
-    void discard() {
+    public void discard() {
         obsolete = true;
     }
 
     /** As the other method, but unusable tables are an answer, and cause no retry. */
-    <T> void await(CompletableFuture<T> call, Consumer<? super T> then, Consumer<String> unusable) {
+    public <T> void await(CompletableFuture<T> call, Consumer<? super T> then, Consumer<String> unusable) {
         CompletableFuture<Runnable> answer = call.handle((result, thrown) -> {
             if (thrown == null) {
                 return () -> then.accept(result);
@@ -79,7 +79,7 @@ final class Lane {
     }
 
     /** @param then takes the result, and may fail the call with a {@link SharedLogException} */
-    <T> void await(CompletableFuture<T> call, Consumer<? super T> then) {
+    public <T> void await(CompletableFuture<T> call, Consumer<? super T> then) {
         busy = true;
         obsolete = false;
         sinceNanos = failure == null ? loop.now() : sinceNanos;

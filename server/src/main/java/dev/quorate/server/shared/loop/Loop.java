@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.shared.log;
+package dev.quorate.server.shared.loop;
 
 import dev.quorate.api.platform.Clock;
 import java.util.concurrent.RejectedExecutionException;
@@ -8,10 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 
 /** Runs the steps of a shared log one at a time, and after each one the work that has become due. Thread-safe. */
-final class Loop {
-    static final long SECOND = 1_000_000_000L;
+@API(status = API.Status.INTERNAL)
+public final class Loop {
+    public static final long SECOND = 1_000_000_000L;
 
     private final ScheduledExecutorService executor;
     private final Clock clock;
@@ -21,24 +23,24 @@ final class Loop {
     private final ReentrantLock lock = new ReentrantLock();
     private volatile boolean stopped;
 
-    Loop(ScheduledExecutorService executor, Clock clock, Runnable dueWork, Consumer<Throwable> onFailure) {
+    public Loop(ScheduledExecutorService executor, Clock clock, Runnable dueWork, Consumer<Throwable> onFailure) {
         this.executor = executor;
         this.clock = clock;
         this.dueWork = dueWork;
         this.onFailure = onFailure;
     }
 
-    long now() {
+    public long now() {
         return clock.monotonicNanos();
     }
 
-    void wake() {
+    public void wake() {
         if (!woken.get() && !woken.getAndSet(true)) {
             submit(0, () -> woken.set(false));
         }
     }
 
-    void submit(long delayNanos, Runnable step) {
+    public void submit(long delayNanos, Runnable step) {
         try {
             var unused = executor.schedule(() -> run(step), delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
@@ -54,7 +56,7 @@ final class Loop {
     }
 
     /** Runs a step without the due work on the calling thread. Returns false if another step is running. */
-    boolean tryHere(Runnable step) {
+    public boolean tryHere(Runnable step) {
         if (lock.isHeldByCurrentThread() || !lock.tryLock()) {
             return false;
         }
@@ -86,12 +88,12 @@ final class Loop {
         }
     }
 
-    boolean isStopped() {
+    public boolean isStopped() {
         return stopped;
     }
 
     /** Waits for the running step, and runs a last one. */
-    void stop(Runnable last) {
+    public void stop(Runnable last) {
         stopped = true;
         lock.lock();
         try {
