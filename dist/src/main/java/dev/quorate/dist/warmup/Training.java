@@ -116,7 +116,7 @@ final class Training {
         callers.forEach(CompletableFuture::join);
     }
 
-    static CompletableFuture<?> putAndGet(Kv kv, String prefix) {
+    private static CompletableFuture<?> putAndGet(Kv kv, String prefix) {
         RangeRequest get = RangeRequest.of(Bytes.utf8(prefix + 0));
         CompletableFuture<?> calls = kv.range(get.toBuilder().serializable(true).build());
         for (int i = 0; i < 10; i++) {

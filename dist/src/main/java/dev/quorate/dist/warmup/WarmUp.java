@@ -53,7 +53,6 @@ public final class WarmUp {
         if (millis <= 0) {
             return 0;
         }
-        Optional.ofNullable(System.getenv("QUORATE_TRAINING_DATABASE")).ifPresent(InstanceTraining::run);
         List<AutoCloseable> parts = new ArrayList<>();
         try {
             for (MemberConfig config : members(Integer.getInteger("quorate.warmup.members", 1))) {
