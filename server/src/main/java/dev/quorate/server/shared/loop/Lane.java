@@ -78,7 +78,7 @@ public final class Lane {
         await(answer, Runnable::run);
     }
 
-    /** @param then takes the result, and may fail the call with a {@link SharedLogException} */
+    /** Passes the result of a call to a step, which may fail the call with a {@link SharedLogException}. */
     public <T> void await(CompletableFuture<T> call, Consumer<? super T> then) {
         busy = true;
         obsolete = false;
