@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** How a pool or the store connects to PostgreSQL. Not thread-safe. */
 final class JdbcSettings {
-    /** Only the driver's own names, because a pool ignores the others. */
+    /** Only the driver's own names, because a pool ignores all other names. */
     static final Pattern TLS = Pattern.compile("ssl(mode|cert|key|rootcert|password(callback)?|factory(arg)?"
             + "|hostnameverifier|Negotiation|ResponseTimeout)|channelBinding|gssEncMode|pemKeyAlgorithm");
 

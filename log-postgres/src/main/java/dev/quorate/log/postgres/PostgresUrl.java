@@ -203,7 +203,7 @@ final class PostgresUrl {
         }
     }
 
-    /** Returns the settings of the URL's service, and adopts those for TLS. The driver reads the others itself. */
+    /** Returns the settings of the URL's service, and adopts those for TLS. The driver reads the rest itself. */
     private Properties service() {
         String name = properties.getProperty("service");
         if (name == null) {

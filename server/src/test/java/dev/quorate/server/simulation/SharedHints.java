@@ -69,7 +69,7 @@ final class SharedHints extends SharedScript {
         requireLate(writer, reader, delete(writer));
     }
 
-    /** Renewals wake nobody, and yet leases end neither early nor much later. */
+    /** Renewals wake no other instance, and yet leases end neither early nor much later. */
     void renewInCrowd() {
         while (world.instances.size() < 10) {
             join();

@@ -31,7 +31,7 @@ class PostgresStatementsIT {
     /** Per second and instance: ten polls while it doubts the hints, and its heartbeats and chores. */
     private static final int BACKGROUND = 12;
 
-    /** Per second and writer, for rows that nobody awaits. */
+    /** Per second and writer, for rows that are not urgent. */
     private static final int LATE_HINTS = 25;
 
     @AutoClose
@@ -124,7 +124,7 @@ class PostgresStatementsIT {
         return Long.parseLong(store.database.sql("SELECT max(n) FROM quorate.log"));
     }
 
-    /** A hold has no watch in its first 20 ms. Many rounds are shorter, and the result is the same for the others. */
+    /** A hold has no watch in its first 20 ms. Many rounds are shorter, and the result is the same for longer ones. */
     @Test
     void reportsThatAnotherInstanceHasEndedAYoungHold() throws InterruptedException {
         List<Quorate> all = store.start(2);

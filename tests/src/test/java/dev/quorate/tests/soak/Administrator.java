@@ -63,7 +63,7 @@ record Administrator(Cluster cluster, Databases databases, History history, Spli
     }
 
     /**
-     * As with a DNS name, only new connections follow the address. The former primary stays up and keeps the others.
+     * As with a DNS name, only new connections follow the address. The former primary stays up and keeps the open ones.
      */
     void moveAddress() throws IOException, InterruptedException {
         withoutRestarts(() -> {

@@ -8,7 +8,7 @@ import dev.quorate.server.shared.log.Replica.Urgency;
 import dev.quorate.server.shared.loop.Loop;
 
 /**
- * Decides when to hint an own row of format 2. A hint makes every instance query, so rows that nobody awaits share a
+ * Decides when to hint an own row of format 2. A hint makes every instance query, so rows that are not urgent share a
  * late one. Confined to the loop.
  */
 final class Announcer implements Replica.Observer {
