@@ -61,7 +61,9 @@ GROUPS = (
 REQUESTS = {"three-put1000": 60_000, "three-put100": 40_000, "three-put1": 4_000, "three-get1000": 60_000}
 TLS_CONNS = 10  # to each member; with 100, the handshakes at the start of a run decide its p99 latency
 # Runs in addition to --pairs. One election is a small sample, and a long run is a large one.
-MORE_RUNS = {"three-start": 1, "three-kill": 8, "three-first": -1, "three-rolling": -1, "calm": -1, "join": 1}
+MORE_RUNS = {"three-start": 1, "three-kill": 8, "three-rolling": -1, "calm": -1, "join": 1}
+# A median of three resists one outlier. The README's rows need that, and so do lists, which vary with each connection.
+MORE_RUNS |= dict.fromkeys(("three-first", "three-put100", "three-kubernetes", "kubernetes", "kubernetes10"), 1)
 NEW = ("three-start", "three-first", "calm", "second")
 VARIANTS = {PORTABLE: NEW, BORINGSSL: ("three-first",)}  # the only rows of these sides
 WARM = tuple(row for group in GROUPS for row in group.rows)
