@@ -16,7 +16,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
-    <!-- The snapshot format. Once the tables are lost, adding it would restart the instance that has the last copy. -->
+    <!-- Saves a snapshot if the tables are lost. Adding it then takes a restart, which loses the last copy. -->
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-bbolt</artifactId><scope>runtime</scope></dependency>
     <!-- Without the driver's annotations, the compiler warns. -->
     <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>${checker-qual.version}</version><scope>provided</scope></dependency>

@@ -37,7 +37,7 @@ EVENTS = {
     "everything": Instances.restart_everything,
 }
 KEEP_CONNECTIONS = {"restart", "switchover"}
-# The event "etcd" must end exactly these uses, so that a fault of the suite cannot excuse another one.
+# Restarting real etcd must end exactly these uses. Otherwise a bug in the suite could excuse a failure of Quorate.
 ENDED_BY_ETCD = {"jetcd candidate", "jetcd observer"}
 # After an outage of about six seconds, instances end the streams that require a leader. A busy machine can cause one.
 LONG_OUTAGE_SECONDS = 5

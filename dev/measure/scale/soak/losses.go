@@ -11,7 +11,7 @@ import (
 type loss struct {
 	window, rollback *record
 	before, after    int64 // only the revisions between these two may be lost
-	settled          int64 // at this revision, every instance had continued, so no witness was left to compact
+	settled          int64 // a revision by which all instances had recovered, so the loss causes no later compaction
 }
 
 func (c *checker) findLosses() {

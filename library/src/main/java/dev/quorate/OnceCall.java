@@ -50,7 +50,7 @@ final class OnceCall implements AutoCloseable {
         }
     }
 
-    /** A full store grants no lease, but may have the receipt. The grant fails in either case. */
+    /** Looks for an earlier call's receipt after a rejected grant, as on a full store. The grant still fails. */
     private <T> CompletableFuture<T> findEarlier(Throwable rejection) {
         return receipt.findCommit(rejection).thenCompose(found -> {
             earlier = found;

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Lease service of a remote cluster. */
 record RemoteLeases(Calls calls) implements Leases, HoldCalls {
-    /** Needs no leader, because a member without one can still show that the key is gone. */
+    /** Does not require a leader, because a member without one can still report that the key is gone. */
     @Override
     public CompletableFuture<RangeResponse> release(ReleaseRequest request) {
         return calls.local(LeaseMethods.RELEASE, request);

@@ -124,8 +124,8 @@ public final class AuthStore implements AuthCommand.Target {
     }
 
     /**
-     * Lets the next change skip to an auth revision, so that it repeats none that a shared log has lost. Until then,
-     * current JWTs stay valid.
+     * Sets the minimum auth revision of the next change of users or roles, so that the change reuses no revision that a
+     * shared log has lost. Current JWTs stay valid until that change.
      */
     public void skipTo(long revision) {
         nextRevisionMin = revision;
@@ -136,7 +136,7 @@ public final class AuthStore implements AuthCommand.Target {
         return nextRevisionMin != 0;
     }
 
-    /** Revokes the JWTs below an auth revision. Calls for administrators accept those that are merely outdated. */
+    /** Revokes the JWTs below an auth revision. Unlike outdated JWTs, they fail administrative calls too. */
     public void revokeBelow(long revision) {
         tokenRevisionMin = revision;
     }

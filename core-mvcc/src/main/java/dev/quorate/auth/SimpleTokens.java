@@ -56,7 +56,7 @@ public final class SimpleTokens {
         this.countMax = countMax;
     }
 
-    /** Returns what stands in the log for the random part of a token. */
+    /** Returns the random part of a token as the replicated log stores it: hashed or unchanged. */
     public String logged(String secret) {
         try {
             return hashed

@@ -250,7 +250,7 @@ public final class PrefixUsage {
         }
     }
 
-    /** Tells the revisions of one slot apart, since a large one does not fit beside the size. An empty slot has 0. */
+    /** Returns the lap of the ring buffer for a revision, counted from 1. A slot is too small for the revision. */
     private static long lapOf(long revision) {
         return revision / RECENT_REVISIONS + 1;
     }

@@ -101,7 +101,7 @@ public final class KeyQueue {
         return awaitTurn(name, createRevisionMax, until, new Steps(until::completeExceptionally));
     }
 
-    /** The steps keep the stack flat if one predecessor after another is gone at once. */
+    /** Waits until all earlier keys are deleted. Recursing through {@code steps} keeps the stack from growing. */
     private CompletableFuture<Void> awaitTurn(
             Bytes name, long createRevisionMax, CompletableFuture<?> until, Steps steps) {
         RangeRequest request = RangeRequest.builder(KeyRange.prefix(prefix(name)))
@@ -119,7 +119,7 @@ public final class KeyQueue {
         });
     }
 
-    /** Fails with the given error unless a key still has its create revision. A key that was created again is last. */
+    /** Fails with {@code lost} unless a key still has its create revision, which is its place in the queue. */
     CompletableFuture<ResponseHeader> requireKey(
             Bytes key, long createRevision, EtcdError lost, CompletableFuture<?> until) {
         return read(RangeRequest.of(key), until).thenApply(own -> {

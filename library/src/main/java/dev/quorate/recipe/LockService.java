@@ -84,7 +84,7 @@ final class LockService implements Locks {
                 });
     }
 
-    /** After these failures, the key may belong to a retry of the client. */
+    /** Returns whether a failed call must not delete its key, because the client's retry may be using it. */
     private static boolean leavesKey(Throwable failure) {
         return failure instanceof EtcdException known
                 && (known.is(EtcdError.STOPPED) || known.is(EtcdError.MUTEX_SESSION_EXPIRED));

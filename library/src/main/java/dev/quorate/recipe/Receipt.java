@@ -184,7 +184,10 @@ public final class Receipt {
                         : CompletableFuture.completedFuture(response));
     }
 
-    /** Another call's receipt may expire before this call's lease does, and would then admit a late attempt. */
+    /**
+     * Revokes this call's lease if another call wrote the receipt. Otherwise a delayed attempt of this call could write
+     * again after that receipt has expired.
+     */
     private CompletableFuture<Boolean> stopLateAttempts(KeyValue found) {
         if (found.lease() == lease || writes.get() == 0) {
             return CompletableFuture.completedFuture(true);

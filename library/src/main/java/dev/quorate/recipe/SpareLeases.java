@@ -74,7 +74,7 @@ final class SpareLeases {
         return null;
     }
 
-    /** Called for each claim. Grants leases if one that the previous claim had granted would still be usable. */
+    /** Called for each claim. Grants spares if the previous claim was less than a spare's lifetime ago. */
     void refill(long ttlSeconds) {
         long lifeNanos = Math.min(idleNanos, TimeUnit.SECONDS.toNanos(ttlSeconds) / 3);
         List<Spare> batch = nextBatch(lifeNanos);

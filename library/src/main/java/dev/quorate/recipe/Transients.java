@@ -34,7 +34,7 @@ public final class Transients {
     private static final String UNAVAILABLE_PREFIX = "rpc error: code = Unavailable ";
     private static final String STOPPED_PREFIX = EtcdError.STOPPED.text() + "; ";
 
-    /** Failures that the same request meets again, although a recipe retries them. */
+    /** Errors that {@link #ofRecipe} retries, but that are permanent for an unchanged request. */
     private static final List<EtcdError> LASTING = List.of(
             EtcdError.COMPACTED,
             EtcdError.NO_PASSWORD_USER,
@@ -52,7 +52,7 @@ public final class Transients {
                 && !(write && known.isOutcomeUnknown());
     }
 
-    /** Returns whether the same request may succeed later. Only a remote client can leave a stopped member. */
+    /** Returns whether the same request may succeed later. If a member has stopped, that needs a remote client. */
     public static boolean mayPass(Throwable failure, boolean remote) {
         return EtcdException.causeOf(failure) instanceof EtcdException known
                 && ofRecipe(known)
@@ -70,7 +70,7 @@ public final class Transients {
                         || known.is(EtcdError.AUTH_OLD_REVISION));
     }
 
-    /** Returns whether a waiting call of etcd's lock or election service reads again. It cannot renew its token. */
+    /** Returns whether a waiting Lock or Campaign RPC retries a read. It cannot replace an outdated auth token. */
     static boolean ofQueue(Throwable failure) {
         return ofWatch(failure) && !((EtcdException) failure).is(EtcdError.AUTH_OLD_REVISION);
     }

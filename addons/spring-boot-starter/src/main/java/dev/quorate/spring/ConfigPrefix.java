@@ -41,13 +41,13 @@ final class ConfigPrefix {
     private volatile @Nullable String end; // why the view has ended
     private View.@Nullable Snapshot snapshot; // of the last update; guarded by this, like the next two fields
     private final Map<String, Long> deletions = new HashMap<>(); // revisions by key
-    /** The unapplied transactions of several keys, by revision. A snapshot lacks their overwritten values. */
+    /** Unapplied multi-key transactions, by revision. The snapshot lacks values that were overwritten since. */
     private final Map<Long, Map<String, Change>> transactions = new TreeMap<>();
 
     private Map<String, Parsed> keys = Map.of();
     private Map<String, Parsed> applied = Map.of();
     private final List<Write> pending = new ArrayList<>(); // for each key in the order of the revisions
-    private final Map<String, Long> skipped = new HashMap<>(); // with their revisions, so a new write takes effect
+    private final Map<String, Long> skipped = new HashMap<>(); // revisions by key; a later write is not skipped
 
     /** A put, or a deletion if it has no value. It is pending until it, or a later write of its key, is applied. */
     private record Write(

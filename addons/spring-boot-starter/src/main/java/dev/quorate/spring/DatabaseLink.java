@@ -18,7 +18,7 @@ interface DatabaseLink {
      */
     void follow(BeanFactory beans, boolean refreshed);
 
-    /** Covers a store whose bean is never created, and a data source that depends on the store. */
+    /** Follows after the refresh, in case the store's bean is never created or the data source depends on it. */
     default void followAfterRefresh(ConfigurableApplicationContext context) {
         context.addApplicationListener((ApplicationListener<?>) event -> {
             if (event instanceof ContextRefreshedEvent && context.equals(event.getSource())) {

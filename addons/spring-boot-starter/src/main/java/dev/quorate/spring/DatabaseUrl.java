@@ -67,7 +67,7 @@ final class DatabaseUrl {
         return first(binder, "hikari.jdbc-url", "url").orElse("").strip();
     }
 
-    /** Returns the further parameters of a URL that begins with the pool's. */
+    /** Returns the parameters that a URL appends to the pool's URL; empty if it does not begin with that URL. */
     static Optional<String> appendix(String url, Binder binder) {
         String own = ofPool(binder);
         return !own.isEmpty() && (url.equals(own) || url.startsWith(own + "?") || url.startsWith(own + "&"))
@@ -92,7 +92,7 @@ final class DatabaseUrl {
     }
 
     static void keepDriverProperties(Map<String, String> all) {
-        // In the URL, a name with a dash would configure the instance.
+        // Names with a dash are dropped too, because the store would read them from its URL as server flags.
         all.keySet().removeIf(ADDRESS.asMatchPredicate().or(name -> !name.matches("[\\w.]+")));
         all.remove("ApplicationName"); // so that pg_stat_activity tells the store from the pool
     }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** How a pool or the store connects to PostgreSQL. Not thread-safe. */
 final class JdbcSettings {
-    /** Only the driver's own names, because a pool ignores all other names. */
+    /** The TLS parameters of pgjdbc. Those that only libpq has are left out, since they do not affect a pool. */
     static final Pattern TLS = Pattern.compile("ssl(mode|cert|key|rootcert|password(callback)?|factory(arg)?"
             + "|hostnameverifier|Negotiation|ResponseTimeout)|channelBinding|gssEncMode|pemKeyAlgorithm");
 
@@ -133,7 +133,7 @@ final class JdbcSettings {
                 .toList();
     }
 
-    /** The driver's own data source spells out all defaults. */
+    /** Returns a parameter or its default, because pgjdbc's own data source reports defaults as if set. */
     private String effective(String name) {
         return parameters.getOrDefault(name, Pools.driverDefault(name));
     }

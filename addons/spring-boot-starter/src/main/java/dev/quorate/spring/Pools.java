@@ -102,7 +102,7 @@ final class Pools {
         return settings;
     }
 
-    /** HikariCP has them as a pair, unless a subclass computes the password. */
+    /** Returns the user and password. Prefers HikariCP's Credentials, unless a subclass overrides getPassword. */
     private static Map<String, String> credentials(Object pool) {
         Class<?> owner = ClassUtils.getMethod(ClassUtils.getUserClass(pool), "getPassword")
                 .getDeclaringClass();

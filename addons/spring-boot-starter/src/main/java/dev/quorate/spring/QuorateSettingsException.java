@@ -29,7 +29,7 @@ final class QuorateSettingsException extends RuntimeException {
     }
 
     static QuorateSettingsException ofImport(RuntimeException cause) {
-        // The remedy is our own text, whereas the server may translate its message.
+        // Matches the remedy that Quorate adds, because PostgreSQL may translate its own message.
         boolean lacksPrivilege = cause.toString().contains("grant the role");
         QuorateSettingsException failure = new QuorateSettingsException(
                 "Cannot open Quorate for spring.config.import: " + cause.getMessage(),

@@ -115,7 +115,7 @@ final class UrlLink implements DatabaseLink {
 
     /** Returns whether a setting may weaken TLS, or take effect although the pool ignores it. */
     private boolean mayHarm(String name, JdbcSettings pool) {
-        boolean libpq = !initial.address.matches("(?is)jdbc:.*"); // whose sslmode=require verifies if there is a CA
+        boolean libpq = !initial.address.matches("(?is)jdbc:.*"); // given a CA, libpq's sslmode=require verifies
         return switch (name) {
             case "channelBinding", "gssEncMode" -> !pool.get(name).equals("require");
             case "sslrootcert" -> libpq && !pool.get("sslmode").matches("(?i)verify.*");

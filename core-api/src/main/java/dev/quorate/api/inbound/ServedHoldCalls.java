@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Makes the separate calls. A proxy declines, because its own calls to the members would stay separate. */
+/** Serves each combined call by making its parts. A proxy rejects it, since it would forward each part. */
 record ServedHoldCalls(Services services) implements HoldCalls {
     @Override
     public CompletableFuture<RangeResponse> release(ReleaseRequest request) {

@@ -189,7 +189,7 @@ public final class RequestMemory {
                         ? memory.displaceStalled(this)
                         : memory.displaceOldest(this);
                 if (!displaced) {
-                    // A short request has the same room whether or not its message arrives with its headers.
+                    // A short request may fill the whole pool, as it could if its message had arrived with its headers.
                     long ceilingBytes = total <= SHORT_BYTES ? memory.share.limitBytes() : memory.nearlyFullBytes();
                     return unfinished && total <= FRAME_BYTES && move(total, target, ceilingBytes);
                 }

@@ -59,7 +59,7 @@ public record Blame(
         return 2 * votes(side, accused) > members;
     }
 
-    /** Returns the index of a member's last snapshot or lifted verdict. An equal hash from before that is void. */
+    /** Returns the index of a member's last snapshot or lifted verdict. Earlier hash matches do not count. */
     public long epochOf(long member) {
         DataOrigin origin = origins.get(member);
         return Math.max(origin == null ? 0 : origin.snapshotIndex(), lifted.getOrDefault(member, 0L));

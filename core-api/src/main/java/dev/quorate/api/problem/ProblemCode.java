@@ -123,9 +123,9 @@ public enum ProblemCode {
     }
 
     /**
-     * Describes a store of format 1 in a database. That is no problem, so it fails no check.
+     * Returns the notice for a store of format 1 in a database. It is informational, and fails no check.
      *
-     * @param outdated whether an instance is present that the upgrade would stop
+     * @param outdated whether an instance is present that cannot read format 2
      */
     public static String databaseFormatNotice(boolean outdated) {
         return "The store has format 1, in which each restart of the database ends all watches, and some restores repeat fencing tokens. "

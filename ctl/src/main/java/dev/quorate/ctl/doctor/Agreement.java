@@ -66,7 +66,7 @@ final class Agreement {
         return !split.isEmpty();
     }
 
-    /** Instances join at any time, so an earlier list may lack a later instance. */
+    /** Returns whether two members are in separate clusters. On a database, one may just have joined later. */
     private boolean areSeparate(Source one, Source other) {
         if (one.id() == other.id()) {
             return !row(one, one.id())
@@ -165,7 +165,7 @@ final class Agreement {
         return true;
     }
 
-    /** Copies can outvote a member by their writes. Unless it shares their hash, {@link Blame} must count them. */
+    /** Returns whether all hashes are equal, or a majority with independent data has another hash than a member. */
     private boolean hashesPermitReplacing(long id) {
         Blame blame = blame();
         Set<Blame.Hash> hashes = Set.copyOf(blame.hashes().values());
@@ -238,7 +238,7 @@ final class Agreement {
         return differing.isEmpty() ? agreeing : Set.of();
     }
 
-    /** Metrics that are only late may still prove a majority, since they have the origin of a member's data. */
+    /** Prepends the advice to retry if metrics have timed out, since their data origins may prove a majority. */
     private String unlessLate(String remedy) {
         return survey.reached.values().stream()
                         .anyMatch(one -> Source.LATE.equals(one.gaps().get(Check.SETTINGS)))
@@ -246,7 +246,7 @@ final class Agreement {
                 : remedy;
     }
 
-    /** Needs no verdicts, since {@link #writesDiffer} advises nothing beside a second or a lifted one. */
+    /** Omits the verdicts, since {@link #writesDiffer} advises no replacement if there are several or lifted ones. */
     private Blame blame() {
         Map<Long, Blame.Hash> hashes = new TreeMap<>();
         survey.reached.forEach((id, source) -> Optional.ofNullable(source.hash())

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 /** Sends the load of a new cluster to a member whose JVM records method profiles for an AOT cache (ADR 0040). */
 final class Training {
     private static final int ROUNDS = 24;
-    /** The JVM ends a method's profile when C2 compiles it, so the roles alternate. */
+    /** The recorded member alternates between leader and follower, since profiling of a method ends with C2. */
     private static final int ROUNDS_PER_ROLE = 4;
 
     private static final Duration LOAD_LIMIT = Duration.ofSeconds(75);

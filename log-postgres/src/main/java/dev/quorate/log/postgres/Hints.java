@@ -38,9 +38,7 @@ final class Hints {
 
     private volatile @Nullable LongConsumer receiver;
 
-    /**
-     * The session that has just received a notification. Any other repeats LISTEN, which also finds a dead connection.
-     */
+    /** The session whose last wait got a notification. Otherwise LISTEN is repeated, to detect a dead connection. */
     private volatile @Nullable Session proven;
 
     Hints(long storeId, Lane sender, Lane listener, ScheduledThreadPoolExecutor timer, int waitMillis) {

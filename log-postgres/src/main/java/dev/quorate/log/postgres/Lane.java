@@ -214,10 +214,10 @@ final class Lane {
             }
         }
 
-        /** The caller may apply the rows on this thread, so no timeout runs meanwhile, and nothing interrupts it. */
+        /** Completes a call. Its callback may apply rows on this thread, so it is neither timed out nor interrupted. */
         private <T> void deliver(Call<T> call, T result) {
             synchronized (Lane.this) {
-                if (!isCurrent()) { // whoever has dismissed this worker fails the call
+                if (!isCurrent()) { // the thread that has replaced this worker fails the call
                     return;
                 }
                 running = null;

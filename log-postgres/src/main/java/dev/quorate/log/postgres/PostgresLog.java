@@ -82,7 +82,7 @@ final class PostgresLog implements SharedLog {
         return submit(lane, session -> tables.call(session, conclusive, layout -> call.run(session, layout)));
     }
 
-    /** The result true means that the statement has stored something, so it is not retried. */
+    /** Runs a maintenance statement. One that returns true has stored something, so it is not retried. */
     private <T> CompletableFuture<T> chore(String sql, Session.Reader<T> reader, Object... further) {
         return call(chores, Boolean.TRUE::equals, (session, layout) -> query(session, layout, sql, reader, further));
     }
@@ -122,7 +122,8 @@ final class PostgresLog implements SharedLog {
             client.incrementAndGet();
             return new SQLException("the connection of an earlier append has died: " + dead, "QW002");
         }
-        // After SET ROLE or a change of the user, the wait is hidden. One guess costs at most one more backend.
+        // PostgreSQL hides what another role's backend waits for. Assume once that its connection is dead. A wrong
+        // guess costs only one more backend.
         if (!guessed
                 && !schema.holders(session, own + " AND state IS NULL", client.get())
                         .isEmpty()) {

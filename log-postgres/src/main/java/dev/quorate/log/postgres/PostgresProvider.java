@@ -75,7 +75,7 @@ public final class PostgresProvider implements LogDatabase.Provider {
         }
     }
 
-    /** Callers keep the rotations, so these follow the URL too. */
+    /** A connector that tries one host first. Callers cache it, so it looks up the current URL on each use. */
     private record Rotation(Following source, int index) implements Connector {
         private Connector current() {
             List<Connector> all = source.current().rotations();

@@ -179,7 +179,7 @@ final class PostgresUrl {
         checkDefault(parameters, "dbname", properties.getProperty("user", System.getProperty("user.name")));
     }
 
-    /** For an empty parameter, libpq uses its default, whereas an existing store is where the earlier value leads. */
+    /** Rejects an empty parameter that libpq would reset to its default, since that may select another store. */
     private void checkDefault(List<String> parameters, String key, String standard) {
         String last =
                 parameters.stream().filter(each -> each.startsWith(key + "=")).reduce("", (a, b) -> b);

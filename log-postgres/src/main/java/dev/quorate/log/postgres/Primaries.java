@@ -56,7 +56,7 @@ final class Primaries implements Connector {
         if (!compared && rotations.size() > 1) {
             compareHosts();
         }
-        compared = written; // until then, each failure leads to another comparison
+        compared = written; // before the first write, a failed connection repeats the comparison of hosts
         Connection connection = rotation(turn()).open();
         compared = true;
         return connection;
@@ -144,7 +144,7 @@ final class Primaries implements Connector {
         compared = written;
         boolean moves = "QS004".equals(failure.getSQLState());
         if ("QW001".equals(failure.getSQLState())) {
-            // Its standby may have been promoted. If it is merely down, the next host may be a former primary.
+            // The awaited standby may have been promoted. Move on only if the timeline can expose a former primary.
             Timeline waiting = ask(session, "");
             moves = floors.merge(waiting.system, waiting.number, Math::max) > 0;
         }

@@ -65,7 +65,7 @@ final class Schema {
                 }
             }
         }
-        // Otherwise each restart of an instance would leave another waiting backend.
+        // Fail while commits wait for a standby, or each restart of an instance would add a waiting backend.
         String waiting = holders(session, "wait_event = 'SyncRep'");
         if (!waiting.isEmpty()) {
             throw new SQLException("commits wait for a synchronous standby: " + waiting, "QW001");

@@ -23,7 +23,7 @@ final class Tables {
     static final String STATE =
             "\"quorate\".state_v1((SELECT min(CASE format WHEN 1 THEN id ELSE -id END) FROM \"quorate\".store))";
 
-    /** A policy may show all rows, so a table with one is suspected only if rows are missing. */
+    /** Reads the layout. Row-level security counts as hiding rows if it has no policy, or if rows are missing. */
     private static final String SURVEY = """
             SELECT (SELECT max(format) FROM "quorate".store) AS format,
               (SELECT nullif(substring(prosrc FROM '"[^"]+"'), '"quorate"') FROM pg_proc

@@ -35,7 +35,7 @@ public record LogRoom(LongSupplier storeBytes, LongSupplier spareBytes) {
         return isWorthSending(logBytes) && fits(logBytes);
     }
 
-    /** Returns whether this much of the log takes at most half of the space that would be spare. */
+    /** Returns whether this much of the log is no larger than the free space above the disk reserve. */
     boolean fits(long logBytes) {
         return logBytes != Long.MAX_VALUE && logBytes <= spareBytes.getAsLong();
     }

@@ -114,7 +114,7 @@ final class AutoCompaction {
         return clock.monotonicNanos() - succeededNanos < minIntervalNanos ? 0 : oldest;
     }
 
-    /** A compaction at a jump frees no further key, but idle clients could no longer resume their watches. */
+    /** Moves a compaction target from the end of a jump to its start, so that idle clients can resume watches. */
     private long beforeJumps(long recorded) {
         Gaps known = gaps.get();
         long target = recorded;

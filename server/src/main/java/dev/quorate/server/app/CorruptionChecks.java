@@ -107,7 +107,7 @@ final class CorruptionChecks implements MemberHashes {
         };
     }
 
-    /** The hash of a store without keys includes rows that a compaction has yet to delete, so it blames no member. */
+    /** Blames no member if the store has no keys, since its hash then includes rows that await deletion. */
     private HashJudge judge(Map<Long, HashVotes.Witness> before) {
         boolean empty =
                 store.compactRevision() > 0 && store.count(new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY)) == 0;

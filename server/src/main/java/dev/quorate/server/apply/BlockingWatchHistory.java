@@ -46,7 +46,7 @@ public final class BlockingWatchHistory implements WatchHistory {
 
     @Override
     public long compactRevision() {
-        // A watch that began at the floor would get a progress notification for a revision that it has not received.
+        // The floor counts as compacted too, or a watch from there would report progress past an undelivered revision.
         return Math.max(floor < 0 ? floor : floor + 1, history.compactRevision());
     }
 

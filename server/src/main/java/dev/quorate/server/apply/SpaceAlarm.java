@@ -55,7 +55,9 @@ public final class SpaceAlarm {
     private final AtomicLong excessBytes = new AtomicLong(); // the cost of all entries that exceeded the quota
     private final AtomicInteger defragmentedSinceRemoval = new AtomicInteger();
     private volatile BooleanSupplier roomForCopy = () -> true;
-    private volatile long marginCompaction = -1; // the last compaction after which this leader has had its margin
+    /** The latest compact revision at which this leader's store was well below its quota; -1 for none. */
+    private volatile long marginCompaction = -1;
+
     private volatile boolean snapshotLeftSpace;
     private volatile long defragmentedSnapshot; // ID of the oldest snapshot at the last defragmentation, or 0
     private volatile @Nullable Check clearing; // the only check that may clear the alarm; no write waits for it
@@ -140,7 +142,7 @@ public final class SpaceAlarm {
                 compaction == marginCompaction);
     }
 
-    /** Returns the oldest open snapshot. Like a compaction, it leaves space that is worth new defragmentations. */
+    /** Returns the oldest open snapshot. If there is one, resets the count of defragmentations, as it pins space. */
     private OpenSnapshots.@Nullable Entry noteSnapshot() {
         OpenSnapshots.Entry oldest = state.openSnapshots().oldest();
         if (oldest != null) {
@@ -198,7 +200,7 @@ public final class SpaceAlarm {
         return full.applyToEither(timeout, answer -> answer); // unlike a copy, this leaves the check at the timeout
     }
 
-    /** Returns null if the decision takes a check. */
+    /** Raises the alarm at once on a leader that is plainly full. Returns null if a {@link Check} must decide. */
     private @Nullable CompletableFuture<Boolean> raiseAsLeader(long costBytes) {
         long term = replication.leaders().primaryTerm();
         if (term == 0) {
@@ -308,9 +310,9 @@ public final class SpaceAlarm {
         check.leastBytes = Math.min(check.leastBytes, store.size());
         check.earlierExcessBytes = Math.min(check.earlierExcessBytes, excessBytes.get());
         return new SpaceRule.Attempts(
-                check.clears ? 0 : store.size() - check.leastBytes, // during the alarm, the bounds have no purpose
+                check.clears ? 0 : store.size() - check.leastBytes, // growth is not limited during the alarm
                 excessBytes.get() - check.earlierExcessBytes,
-                Math.max(check.defragmented, defragmentedSinceRemoval.get()), // compactions do not prolong a check
+                Math.max(check.defragmented, defragmentedSinceRemoval.get()), // a compaction resets only the latter
                 roomForCopy.getAsBoolean(),
                 !check.waited && !leads(),
                 SpaceRule.Snapshot.of(snapshot != null, snapshot != null && snapshot.id() == defragmentedSnapshot),
@@ -360,7 +362,7 @@ public final class SpaceAlarm {
         return delays.afterMillis(settings.heartbeatMillis());
     }
 
-    /** Raises the alarm for a store whose data may fit. */
+    /** Warns and raises the alarm. If a snapshot was open, starts a further check that may clear the alarm. */
     private CompletableFuture<?> raise(Check check, String message, String remedy) {
         warn(check, message, remedy);
         return raise(check).thenRun(() -> {

@@ -12,10 +12,10 @@ package dev.quorate.server.apply;
  * for the snapshot. The duration of that wait and the growth of the store are bounded too.
  */
 final class SpaceRule {
-    /** This part of the quota is too little to be worth a further defragmentation. */
+    /** Unused space up to the quota divided by this number is not worth a further defragmentation. */
     static final int MARGIN_DIVISOR = 16;
 
-    /** Writes may add this part of the quota while the member frees space. */
+    /** While the member frees space, writes may grow the store by the quota divided by this number. */
     private static final int GROWTH_DIVISOR = 4;
 
     /** A reader may never finish, and snapshots may overlap without end. */
@@ -27,7 +27,7 @@ final class SpaceRule {
     enum Step {
         ADMIT,
         AWAIT_MAINTENANCE,
-        /** A leader that is as full raises the alarm, which saves its followers a defragmentation. */
+        /** Waits for the leader, which raises the alarm if it is full too. That saves a defragmentation here. */
         AWAIT_LEADER,
         AWAIT_SNAPSHOT,
         DEFRAGMENT,
@@ -57,10 +57,10 @@ final class SpaceRule {
      * Measurements of a store, in bytes.
      *
      * @param quota negative if there is none
-     * @param cost of the write that needs room; 0 if there is none
+     * @param cost the size of the write that needs room; 0 if there is none
      * @param inMaintenance whether a compaction, its flush or a defragmentation runs
-     * @param hasRemovedRows whether a compaction or a snapshot has ever removed rows, or kept replaced pages
-     * @param filledByWrites whether the member leads, and has had its margin since the latest compaction
+     * @param hasRemovedRows whether a compaction or an open snapshot may ever have left unused space
+     * @param filledByWrites whether the member leads, and was well below its quota after the latest compaction
      */
     record Store(
             long quota,

@@ -75,7 +75,7 @@ final class Copies {
         verdicts = store.readVerdicts(found == null ? null : found.place());
     }
 
-    /** Returns the verdicts that lie with the latest data that the last check has found. */
+    /** Returns the verdicts that are stored with the latest data, as of the last check. */
     Bytes verdicts() {
         return verdicts;
     }

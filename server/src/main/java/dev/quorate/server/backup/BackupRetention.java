@@ -63,7 +63,6 @@ record BackupRetention(
      * @param verdicts one for each backup of the location
      */
     record Plan(List<Entry> own, Map<Entry, RetentionVerdict> verdicts) {
-        /** Returns the backups to delete. */
         List<Entry> expired() {
             return having(verdict -> verdict.action == Action.DELETE);
         }
@@ -165,7 +164,7 @@ record BackupRetention(
                 .forEach(backup -> plan.verdicts.put(backup, RetentionVerdict.NO_ROOM));
     }
 
-    /** The latest backup of a member that was not outvoted stays. An outvoted one makes room in its place. */
+    /** Keeps the latest backup of a member that was not outvoted, and expires an outvoted one instead if it can. */
     private static void spareLastGood(Plan plan) {
         Entry good = lastGood(plan.own).orElse(null);
         if (good != null && plan.of(good).action == Action.DELETE) {

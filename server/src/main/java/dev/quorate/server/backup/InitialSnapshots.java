@@ -208,7 +208,7 @@ public final class InitialSnapshots {
             add(log, found);
         }
         for (KnownSnapshot missing : catalog.listMissing()) {
-            // In a directory, a record alone shows no loss, but it names the backup that a log lacks.
+            // In a directory, a record without its backup counts as a loss only if archived segments lack a backup.
             boolean needed = catalog.store.requiresRecords()
                     || found.stream().anyMatch(known -> known.kind() == Kind.LOG && known.sharesTimelineWith(missing));
             if (needed

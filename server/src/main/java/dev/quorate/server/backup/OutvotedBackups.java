@@ -107,7 +107,7 @@ final class OutvotedBackups {
         return alarmed && host.cluster().hasCorruptAlarm();
     }
 
-    /** A member that has joined after the verdicts have ended may begin with an empty directory. */
+    /** Returns whether the location has no backup to restore yet and no verdict stands, as on a new member. */
     private boolean isFirstBackup() {
         return bases != null
                 && bases.isEmpty()

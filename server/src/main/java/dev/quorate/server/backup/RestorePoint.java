@@ -36,7 +36,7 @@ public final class RestorePoint {
 
     private final BackupCatalog catalog;
     private final BackupCatalog.Entry base;
-    private final BackupCatalog.Entry nearest; // differs from the base if an outvoted member has written it
+    private final BackupCatalog.Entry nearest; // the base, or the outvoted member's backup that it replaces
     private final List<SegmentName> chain;
     private final long lastIndex;
     private final long revisionMax;
@@ -96,8 +96,8 @@ public final class RestorePoint {
         if (at == chain.size() && millis > base.mark().millis() && all.chainEnd() < timelineEnd) {
             throw all.gap(log);
         }
-        // A new leader may not know the last mark of its predecessor, so its first segment need not repeat that.
-        // Its clock may be behind too, so the times do not show which segment has the last mark.
+        // Search all earlier segments for the last mark. After a leader change, the next segment may not repeat that
+        // mark, and the new leader's clock may be behind, so the segments' times do not locate it.
         long index = base.index();
         for (int i = at - 1; i >= 0 && chain.get(i).last() > index; i--) {
             index = Math.max(index, all.read(i).lastMark().index());
@@ -124,7 +124,7 @@ public final class RestorePoint {
         return base.isOutvoted();
     }
 
-    /** Names the backup of an outvoted member that this state has, or avoids. */
+    /** Returns a warning if this restore uses, or bypasses, a backup that an outvoted member has written. */
     public Optional<String> warning() {
         return Optional.of(nearest)
                 .filter(BackupCatalog.Entry::isOutvoted)
@@ -239,7 +239,7 @@ public final class RestorePoint {
         return state;
     }
 
-    /** An outvoted member has the right entries, but may have other revisions than the majority. */
+    /** Returns whether a replay must match a mark's revision. An outvoted member's revisions may be wrong. */
     private boolean isBinding(Segment segment, LogMark mark) {
         long observer = mark.index() > segment.previous().index() ? segment.writer() : 0;
         return !isOutvoted() && catalog.markersOf(segment.timeline(), observer).isEmpty();

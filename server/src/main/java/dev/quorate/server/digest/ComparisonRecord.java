@@ -46,7 +46,7 @@ public final class ComparisonRecord {
         return ruling != null && ruling.lifted();
     }
 
-    /** Returns the member whose data this record lies with; 0 if that is not known. */
+    /** Returns the member in whose data directory this record is stored; 0 if that is not known. */
     public long owner() {
         return owner;
     }
@@ -57,8 +57,8 @@ public final class ComparisonRecord {
     }
 
     /**
-     * Takes over the verdicts of another record. For its peers, the verdict on the owner ends with its removal. Its
-     * data is then still wrong, so that end is not taken over.
+     * Merges the verdicts of another record. A standing verdict on the owner ends here only if it was lifted: peers
+     * also end it when they remove the owner, but its data is then still wrong.
      */
     public void learn(ComparisonRecord other) {
         other.rulings.values().stream()

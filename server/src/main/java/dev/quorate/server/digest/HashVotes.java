@@ -79,7 +79,7 @@ public final class HashVotes {
         }
     }
 
-    /** The hash of a compaction omits later rows, among which a snapshot or a lift may have passed a wrong one. */
+    /** Returns whether a hash is recent enough to cover the rows of all installed snapshots and lifted verdicts. */
     private synchronized boolean coversEpochs(Blame.Hash hash, Blame blame) {
         return latestEpochOf(blame) <= latestEpoch && hash.revision() >= epochRevision;
     }

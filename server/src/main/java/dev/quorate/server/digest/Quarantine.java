@@ -36,7 +36,7 @@ public final class Quarantine implements SnapshotGuard {
         this.sums = sums;
     }
 
-    /** Returns the sentence that names the way around a verdict, and its price. */
+    /** Returns the advice on how to lift a verdict, which means accepting the wrong data. */
     public static String howToLift(long member) {
         return "If no good copy is left, accept the wrong data with \"quoratectl lift-verdict "
                 + Long.toHexString(member)
@@ -59,8 +59,9 @@ public final class Quarantine implements SnapshotGuard {
     }
 
     /**
-     * Returns whether this outvoted member may hand its leadership to a peer. A peer outside the majority must not have
-     * written the same rows. It must also know the verdict, since only then does a copy get a verdict of its own.
+     * Returns whether this outvoted member may transfer leadership to a peer that is not outvoted. A peer of the
+     * majority qualifies. Any other peer must not have written the same wrong rows, and must already know the verdict,
+     * because only then would it have been outvoted too for a snapshot from this member.
      */
     public boolean mayTakeOver(long peer) {
         boolean informed = keeper.isInformed(peer);

@@ -33,7 +33,8 @@ final class RecordKeeper {
     private volatile Bytes saved = Bytes.EMPTY;
     private volatile WriteComparison.@Nullable Storage storage;
     private volatile Executor disk = Runnable::run;
-    private volatile boolean unreadable; // peers must not take that for a new data directory
+    /** Whether the saved record was unreadable. Peers must then keep their differences, as the data is unchanged. */
+    private volatile boolean unreadable;
 
     RecordKeeper(WriteComparison.Cluster cluster, Metrics metrics) {
         this.metrics = metrics;
@@ -53,7 +54,7 @@ final class RecordKeeper {
                     .log("this member may have differed from a peer, but its record of that is unreadable");
         }
         current = ComparisonRecord.decode(saved);
-        if (current.owner == 0) { // release 0.0.7 has counted these votes
+        if (current.owner == 0) { // a record of release 0.0.7, whose peers vote without sending records
             current.differences.values().forEach(one -> {
                 peers.put(one.peer(), null);
                 one.agreeing().forEach(id -> peers.put(id, null));
@@ -90,7 +91,6 @@ final class RecordKeeper {
         change(theirs == null ? change : change.andThen(record -> record.learn(theirs)));
     }
 
-    /** Changes the record in memory. */
     synchronized void change(Consumer<ComparisonRecord> change) {
         ComparisonRecord next = ComparisonRecord.decode(current.encode());
         next.owner = cluster.memberId();

@@ -30,7 +30,7 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
         for (Ruling one : own.rulings.values()) {
             ComparisonRecord theirs = recordOf(one.member());
             if (own.stillDiffers(one) && theirs != null && theirs.snapshotIndex > one.last()) {
-                own.equalled.put(one.member(), one.last()); // ends the difference, but is too old to give a vote
+                own.equalled.put(one.member(), one.last()); // ends the difference, but predates the peer's epoch
             }
         }
         followSnapshot();
@@ -51,7 +51,7 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
         own.rulings.values().removeAll(oldest);
     }
 
-    /** A snapshot ends the verdict on the data that it replaces, and brings the verdict on its sender. */
+    /** After a snapshot, ends the verdict on this member's former data, and inherits any verdict on the sender. */
     private void followSnapshot() {
         long index = own.snapshotIndex;
         Ruling mine = own.rulings.computeIfPresent(

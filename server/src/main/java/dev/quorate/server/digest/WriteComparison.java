@@ -213,7 +213,7 @@ public final class WriteComparison {
                     }
                     ComparisonRecord now = keeper.current();
                     if (!before.differences.containsKey(peer) && now.differences.containsKey(peer)) {
-                        askPeers(); // they take sides now, since a restart would lose their marks
+                        askPeers(); // compare with all peers now, since a restart would lose their checksums
                     }
                     if (!before.rulings.equals(now.rulings)) {
                         informPeers();

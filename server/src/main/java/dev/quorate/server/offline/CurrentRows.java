@@ -115,7 +115,7 @@ final class CurrentRows {
         return new Rows(bucket);
     }
 
-    /** The bucket of metadata gets only a finished compaction at the revision. */
+    /** The kept rows of a bucket. The metadata bucket has only the markers of a finished compaction. */
     private final class Rows implements Cursor {
         private final Bucket bucket;
         private final Cursor rows;

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 
-/** What the member list stands for: the stored members of a Raft cluster, or the present instances of a shared log. */
+/** The source of the member list: the stored members of a Raft cluster, or the present instances of a shared log. */
 @API(status = API.Status.INTERNAL)
 public interface Roster {
     /** Returns the members that can be asked for their versions and reports, including this one. */

@@ -16,7 +16,7 @@ public final class StartWaits {
     private boolean abandoned;
     private volatile Supplier<String> awaited = () -> "";
 
-    /** Returns for what the startup waits; empty if it is a majority of the members. */
+    /** Describes what the startup is waiting for; empty if it is waiting for a quorum. */
     public String awaited() {
         return awaited.get();
     }

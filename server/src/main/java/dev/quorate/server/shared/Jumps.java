@@ -70,7 +70,7 @@ final class Jumps {
         state.auth().raiseRevision(revision, context.batch());
     }
 
-    /** A state without a jump is from before the upgrade, so the upgrade's jump has followed it. */
+    /** Returns whether a served revision has survived. A state without a jump predates the upgrade, which jumps. */
     Fate fateOf(long revision) {
         MvccStore store = state.store();
         if (revision > store.revision() || store.gaps().endOf(revision) != 0) {

@@ -21,9 +21,9 @@ final class LeaseAges {
 
     private record Start(long index, long millis) {}
 
-    private final Map<Long, Long> recent = new LinkedHashMap<>(); // the index of leases without an age, in that order
+    private final Map<Long, Long> recent = new LinkedHashMap<>(); // last renewal index of leases of age 0, oldest first
     private final Map<Long, Start> ageing = new HashMap<>();
-    /** The time of each stall that was the first one since a renewal, by its entry. */
+    /** The value of {@link #millis} at each stall that is some lease's first since its renewal, by entry index. */
     private final TreeMap<Long, Long> stalls = new TreeMap<>();
 
     private long millis; // the sum of all logged durations
@@ -72,7 +72,7 @@ final class LeaseAges {
         elapsedIndex = index;
     }
 
-    /** Gives the grace to each lease that no stall has given it since its last renewal. */
+    /** Records a stall. Each lease gets a grace period only for the first stall since its last renewal. */
     void stall(long index) {
         stalls.put(index, millis);
         Set<Long> firsts = new HashSet<>();

@@ -31,13 +31,13 @@ final class LeaseTimers {
     private final Clock clock;
     private final LongSupplier appliedIndex;
     private final List<Bytes> overdue = new ArrayList<>();
-    private final List<Bytes> probed = new ArrayList<>(); // were overdue before the open batch
+    private final List<Bytes> probed = new ArrayList<>(); // expiries that await the success of the open batch
     private final List<Bytes> due = new ArrayList<>();
     private LeaseAges ages = new LeaseAges();
-    private long markIndex; // was applied at markNanos; no time since then is in the log
+    private long markIndex; // the applied index at markNanos, from which the next ELAPSE counts
     private long markNanos;
     private long caughtUpNanos; // the timers already exclude the stalls before this time
-    private boolean led; // after the last own append
+    private boolean led; // whether this instance was the leader after its last append
 
     LeaseTimers(Lessor lessor, Clock clock, LongSupplier appliedIndex) {
         this.lessor = lessor;
@@ -97,10 +97,10 @@ final class LeaseTimers {
     }
 
     /**
-     * Lets the timers catch up with the ages, which exclude the time in which appends have stalled. So each stall is
-     * added once, however many instances have seen or logged it.
+     * Applies a logged stall or outage. It extends the timers to the remaining TTLs of {@link LeaseAges}, which exclude
+     * stalled time. So a stall extends a lease once, however many instances have seen or logged it.
      *
-     * @param severe whether the grace is also due to leases that have had it since their last renewal
+     * @param severe whether all leases get a grace period, even those that have had one since their last renewal
      */
     void interrupted(boolean severe, long index) {
         if (severe) {

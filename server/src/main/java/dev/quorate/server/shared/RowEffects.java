@@ -51,8 +51,9 @@ final class RowEffects {
     }
 
     /**
-     * A young hold has no watch, and looks for its key in one instance's copy when it is closed. Behind a proxy, that
-     * may be any instance. So only what looks like its own release can wait.
+     * Called when a key leaves its lease. Other instances must learn of that at once: a new lock holder has no watch
+     * yet, and checks its key on release with a serializable read, possibly on any instance. Only the revocation of a
+     * key that this instance has recently created can wait, since that looks like a normal release.
      */
     void detached(Bytes key) {
         if (!(created.remove(key) && revokes) && observer != null) {

@@ -54,7 +54,7 @@ public record SharedMember(Member member, SharedConsensus log) {
             throw new IllegalArgumentException("the settings are those of a Raft member");
         }
         Environment environment = ports.environment();
-        // Without peers, it receives no snapshot and creates no such folder.
+        // An instance receives no snapshots from peers, so the folder for them is never created.
         Member member =
                 Member.restore(ports.engine(), ReceivedSnapshots.temporary(Path.of(""), null), settings, environment);
         Path folder = ports.spoolFolder();

@@ -16,7 +16,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.Enumeration;
 import java.util.Queue;
 
-/** The places of a downloaded snapshot. */
 final class Spools {
     private Spools() {}
 

@@ -39,7 +39,7 @@ final class SpaceMonitor {
     private final RetriedWork alarms = new RetriedWork(LOG, "raise the alarm NOSPACE");
     private final DefragBackoff backoff = new DefragBackoff();
     private final AtomicLong unmeasuredBytes = new AtomicLong();
-    private final Set<String> raising = new HashSet<>(); // causes; a full disk does not wait for a check of the quota
+    private final Set<String> raising = new HashSet<>(); // causes of pending alarms, so neither blocks the other
     private final Member member;
     private final MemberState state;
     private final Volume volume;

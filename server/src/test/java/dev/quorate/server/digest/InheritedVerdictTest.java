@@ -9,7 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Member 1 has installed a snapshot of member 2 at index 20, and learns the verdict on it before that verdict's end.
+ * Member 1 has installed a snapshot of member 2 at index 20. It learns that member 2 was outvoted before it learns that
+ * this verdict has ended.
  */
 class InheritedVerdictTest {
     private static ComparisonRecord afterSnapshot(long owner, long sender, long index) {

@@ -95,7 +95,7 @@ final class CorruptMembers implements AutoCloseable {
     private boolean isolated; // each wrong member has saved a verdict on itself
     private boolean overwritten; // without a verdict, a snapshot has replaced the last good copy
     private boolean restarted; // between the detection and the remedy
-    private long checkedSnapshots; // a hash check has found all members equal after so many
+    private long checkedSnapshots; // the value of snapshots() when a hash check found all members equal
     private int ticks;
 
     CorruptMembers(long seed) {
@@ -203,7 +203,7 @@ final class CorruptMembers implements AutoCloseable {
         world.awaitLeader();
     }
 
-    /** Gives the detector its occasion. During an alarm, the members reject these requests. */
+    /** Sends the requests that trigger the detector. During an alarm, the members reject them. */
     private void provoke() {
         ServerProcess leader = world.awaitLeader();
         note("provoke", leader.memberId());
@@ -219,7 +219,7 @@ final class CorruptMembers implements AutoCloseable {
         operator.pass(detector == Detector.DOCTOR ? 100 : ROUND_MILLIS);
     }
 
-    /** Without an unchecked snapshot, each member is a witness, so a good majority must name the wrong member. */
+    /** Requires that a good majority blames the wrong member, unless a snapshot followed the last hash check. */
     private void checkBlame() {
         Set<Long> advised = advice();
         if (tally.applies(
@@ -468,7 +468,7 @@ final class CorruptMembers implements AutoCloseable {
     }
 
     private void checkBlamed(ServerProcess one) {
-        // The copy of a healed member may inherit its verdict for a moment. No remedy here would end a lasting one.
+        // A member may briefly inherit the ended verdict on its snapshot's sender, so such verdicts are not checked.
         one.member().verdicts().stream()
                 .filter(verdict ->
                         !everWrong.contains(installed.getOrDefault(List.of(verdict.member(), verdict.last()), 0L)))

@@ -52,7 +52,7 @@ final class SharedHistory {
             return at(earlier.revision).equals(earlier);
         }
 
-        /** Returns whether at most jumps have followed an earlier state. */
+        /** Returns whether this state is an earlier one, or follows it only by jumps. */
         boolean onlyJumpedSince(State earlier) {
             return equals(earlier) || (jump && parent != null && parent.onlyJumpedSince(earlier));
         }

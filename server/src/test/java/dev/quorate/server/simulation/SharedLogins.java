@@ -44,7 +44,7 @@ final class SharedLogins extends SharedScript {
         awaitService();
         addAdministrator("root");
         world.get(auth().enable());
-        world.pass(2 * SECOND); // as in etcd, a member ignores tokens until it has applied that
+        world.pass(2 * SECOND); // as in etcd, a member ignores tokens until it has applied AuthEnable
     }
 
     private void addAdministrator(String user) {

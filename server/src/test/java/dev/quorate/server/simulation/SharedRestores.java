@@ -111,7 +111,7 @@ final class SharedRestores extends SharedScript {
         world.await(20, "a witness serves again", () -> witness.log.status().leaderId() != 0);
     }
 
-    /** A witness counts after an ordinary compaction, but not after the raise of another witness. */
+    /** An instance that notices a loss late still ends all watches, unless another has done so for that loss. */
     void wakeWitnessesLate() {
         List<SharedInstance> witnesses = loseBeforeFrozen(2);
         compact(join());

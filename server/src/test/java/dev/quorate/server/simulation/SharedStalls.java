@@ -53,7 +53,7 @@ final class SharedStalls extends SharedScript {
         world.get(world.leases.revoke(any(), live));
     }
 
-    /** A stall spends the grace, and more happens before the holder has reconnected. */
+    /** A stall uses up a lease's grace period, and further outages follow before the holder has reconnected. */
     void spendGrace() {
         world.pauseMillis = 300;
         SharedLeases.Held hour = world.leases.grant(any(), 3600);

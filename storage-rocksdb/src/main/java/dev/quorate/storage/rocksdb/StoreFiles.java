@@ -66,7 +66,7 @@ final class StoreFiles {
         }
     }
 
-    /** RocksDB lists a family in its options file only after the manifest has it, so no crash explains a difference. */
+    /** Throws if an OPTIONS file has the family that the MANIFEST lacks. RocksDB writes the MANIFEST first. */
     private static void requireNoLostFamily(Path directory, List<String> names) throws IOException {
         String section = "[CFOptions \"" + RocksOptions.SECOND_FAMILY + "\"]";
         for (String name : names) {

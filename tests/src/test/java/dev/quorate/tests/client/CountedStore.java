@@ -28,7 +28,7 @@ final class CountedStore implements AutoCloseable {
      * @param nested those within routines
      */
     record Cost(long sent, long appends, long hints, long nested, double seconds) {
-        /** Returns the most that timers with this total rate can have sent meanwhile. */
+        /** Returns the maximum number of statements that timers with this total rate have sent meanwhile. */
         long timers(int perSecond) {
             return (long) Math.ceil(perSecond * (seconds + 0.2));
         }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class PostgresStatementsIT {
     private static final int CALLS = 200;
 
-    /** Per second and instance: ten polls while it doubts the hints, and its heartbeats and chores. */
+    /** Statements per second and instance: ten polls while notifications seem lost, heartbeats and maintenance. */
     private static final int BACKGROUND = 12;
 
     /** Per second and writer, for rows that are not urgent. */
@@ -124,7 +124,7 @@ class PostgresStatementsIT {
         return Long.parseLong(store.database.sql("SELECT max(n) FROM quorate.log"));
     }
 
-    /** A hold has no watch in its first 20 ms. Many rounds are shorter, and the result is the same for longer ones. */
+    /** A hold has no watch in its first 20 ms. Many rounds end within that time, and slower ones must pass too. */
     @Test
     void reportsThatAnotherInstanceHasEndedAYoungHold() throws InterruptedException {
         List<Quorate> all = store.start(2);

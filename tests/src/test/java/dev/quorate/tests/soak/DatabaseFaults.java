@@ -65,7 +65,7 @@ final class DatabaseFaults {
         }
     }
 
-    /** Runs the faults of a round, or the task that completes it. Each can thus meet the beginning of a storm. */
+    /** Runs either a round's faults or its administrative task, so that each can coincide with a storm's start. */
     void step() throws IOException, InterruptedException {
         try {
             if (taskIsDue) { // consecutive seeds begin with different tasks

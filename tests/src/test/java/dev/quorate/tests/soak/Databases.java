@@ -65,7 +65,7 @@ final class Databases implements AutoCloseable {
                 StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Returns the instances' database where the relays lead. */
+    /** Returns the instances' database at the port to which the relays forward. */
     Database entrance() {
         return database.at(port);
     }

@@ -48,12 +48,10 @@ final class ClientWatches implements WatchStream {
     /** Estimated size of a response without its events. */
     private static final int RESPONSE_BYTES = 128;
 
-    /** Elections never reach this term. A store that skips revisions has passed it, and raises it with each jump. */
+    /** Raft elections never reach this term. Only a store that skips revisions does, and each jump raises it. */
     private static final long JUMPED_TERM_MIN = 1L << 32;
 
-    /**
-     * The store's header at the creation of a watcher, and whether the store may lack the revision before its start.
-     */
+    /** The header at a watcher's creation, and whether reading the revision before its start has failed. */
     private record Start(ResponseHeader header, boolean doubtful) {}
 
     private record Queued(WatchResponse response, @Nullable WatchBatch batch) {}

@@ -9,11 +9,7 @@ interface Receiver {
     /** Returns whether it needs no event from before its creation. */
     boolean isLive();
 
-    /**
-     * Returns whether a member may refuse its next revision as skipped, although it serves an earlier one.
-     *
-     * @param term the member's term; 0 if unknown
-     */
+    /** Returns whether a jump may have skipped its next revision, given the member's term (0 if unknown). */
     boolean mayBeSkipped(long term);
 
     /** Returns whether the client still needs events. */

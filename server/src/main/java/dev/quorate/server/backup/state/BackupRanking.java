@@ -77,7 +77,7 @@ public record BackupRanking(List<KnownSnapshot> all, BackupOwner seeds, Timeline
                 && isChosen(other)
                 && isChosen(best)
                 && all.stream().anyMatch(log -> log.kind() == Kind.LOG && isChosen(log))) {
-            return false; // and without the backup that they have continued
+            return false; // the operator also gives up the lost backup that those segments continue
         } else if (isNear(other)) {
             return isLater(other, best) || !superseded.contains(other);
         }

@@ -297,7 +297,7 @@ public final class ConfigFile {
                 mustBe(expected, setting, value, place) + (quoted ? "; remove the quotes" : ""));
     }
 
-    /** A duration that etcd lacks may have a unit. Less than a second in nanoseconds was meant in another unit. */
+    /** Parses a duration setting that etcd lacks. Rejects bare nanoseconds below 1 s as a forgotten unit. */
     private static String ownDuration(Setting setting, Object value, String place) {
         boolean nanos = value instanceof BigDecimal number
                 && number.stripTrailingZeros().scale() <= 0

@@ -16,7 +16,7 @@ public interface LeaseKeeping {
     /** Returns the remaining TTL of a lease; empty if it does not exist. */
     CompletableFuture<Optional<LeaseTime>> timeToLive(long id, boolean keys);
 
-    /** Waits until this member knows the keys by which it permits the renewal of a lease. */
+    /** Waits until this member knows a lease's keys, which the permission check of a renewal needs. */
     CompletableFuture<Void> awaitKeys(long id);
 
     /** As {@link #renew}, for a call that a peer has forwarded. It is not forwarded again. */

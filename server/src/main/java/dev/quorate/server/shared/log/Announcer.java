@@ -8,8 +8,8 @@ import dev.quorate.server.shared.log.Replica.Urgency;
 import dev.quorate.server.shared.loop.Loop;
 
 /**
- * Decides when to hint an own row of format 2. A hint makes every instance query, so rows that are not urgent share a
- * late one. Confined to the loop.
+ * Decides when to notify other instances of a row that this one has appended in format 2. Each such hint makes every
+ * instance query, so rows that are not urgent share one delayed hint. Confined to the loop.
  */
 final class Announcer implements Replica.Observer {
     /** Leaves 10 of the promised 50 ms for the notification and the query. */
@@ -23,7 +23,7 @@ final class Announcer implements Replica.Observer {
     private final Fold fold;
     private final Interests interests;
     private final Loop loop;
-    private long row; // is being applied; 0 once it is hinted
+    private long row; // this instance's row that is being applied; 0 once it is announced
     private int bytes;
     private long lateRow; // the last one that waits for its hint; 0 for none
     private long waits;

@@ -25,8 +25,8 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
     static final int FORMAT_MAX = 2;
 
     /**
-     * The sequence number of a hello, after which the batches count on. Release 0.0.8 counts from 0, so the rows and
-     * snapshots of format 1 record which instances can follow an upgrade.
+     * The sequence number of a {@link Hello}, from which later batches count. Release 0.0.8 counts from 0 instead, so
+     * even in format 1 the numbers show which instances support format 2.
      */
     static final long FIRST_SEQUENCE = 1L << 48;
 
@@ -40,7 +40,7 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
     enum Type {
         COMMAND(0),
         HELLO(1),
-        /** Takes over the chores, if the term is still the current one. */
+        /** Makes the writer the leader, if the item's term is still the current one. */
         CLAIM(2),
         /** Removes the instance whose ID is the data. */
         DROP(3),

@@ -22,7 +22,7 @@ final class Fold {
     private static final long MICROS_OF_2020 = 1_577_836_800_000_000L;
     private static final int MICROS_PER_REVISION = 10;
     private static final int MICROS_PER_TERM = 1000;
-    /** The leader appends every two seconds. After a longer pause, other tables may have been in use meanwhile. */
+    /** A longer pause between rows causes a jump, since a copy of the tables may have served clients meanwhile. */
     private static final long COLD_MICROS = 10_000_000;
 
     private static final int IDENTITIES_MAX = 32;
@@ -178,7 +178,7 @@ final class Fold {
         }
     }
 
-    /** The chores of a leader that leaves pass to the instance that was last seen. */
+    /** Removes an instance. If it was the leader, the instance with the highest applied row succeeds it. */
     private void drop(long id, List<Entry> entries) {
         if (instances.remove(id) == null) {
             return;

@@ -23,7 +23,7 @@ public record ImportedLog(Position position) {
     /**
      * Describes the uploaded snapshot.
      *
-     * @param digest results if the parts follow the position like rows
+     * @param digest the result of chaining all parts onto the position with {@link Position#next}
      */
     public StoredSnapshot snapshot(long id, long sizeBytes, Position digest) {
         Bytes manifest = new Manifest(0, sizeBytes, digest.link()).encode(1);

@@ -62,7 +62,7 @@ final class Interests {
         return Batch.Item.watches(own.list());
     }
 
-    /** Takes a batch that counts. */
+    /** Applies a batch that {@link Fold#counts} has accepted. */
     void take(Batch batch) {
         for (Batch.Item item : batch.items()) {
             if (item.type() == Batch.Type.HELLO) {

@@ -70,7 +70,7 @@ final class Outbox {
         openedNanos = now;
     }
 
-    /** After the request timeout, an empty batch with the same number settles the open one, whichever counts. */
+    /** Returns the open batch's items. After the request timeout it returns none, so retries send an empty batch. */
     List<Batch.Item> items(long now) {
         return items == null || now - openedNanos > timeoutNanos ? List.of() : items;
     }

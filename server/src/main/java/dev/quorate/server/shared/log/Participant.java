@@ -130,7 +130,7 @@ final class Participant implements SnapshotLoader.Host {
         phase = phase.with(phase.unlogged().waited(nanos));
     }
 
-    /** Joins again as if it had witnessed a loss. Returns the revision afterwards. */
+    /** Rejoins with a hello that raises the revision and compacts, as after a loss. Returns the new revision. */
     CompletableFuture<Long> discardHistory() {
         LOG.atWarn()
                 .addKeyValue("revision", replica.revision())
@@ -209,7 +209,6 @@ final class Participant implements SnapshotLoader.Host {
                 && !fold.isColdAt(attachment.server.clockMicros());
     }
 
-    /** Makes the calls that are due. */
     void work() {
         if (isJoined() && phase instanceof Phase.Joining joining) {
             serve(joining.unlogged());
@@ -277,7 +276,7 @@ final class Participant implements SnapshotLoader.Host {
         served = new CompletableFuture<>();
     }
 
-    /** An append also returns the rows of others, so a hint waits for it. */
+    /** Returns whether to query the log. A hint causes no query during an append, which returns new rows too. */
     private boolean isQueryDue() {
         boolean behind = attachment.head > row() || (attachment.hintedRow > row() && appends.isFree());
         return pollDue || (behind && !attachment.blocked) || (reads.needQuery() && mayConfirmReads());
@@ -311,8 +310,8 @@ final class Participant implements SnapshotLoader.Host {
     }
 
     /**
-     * Corrupt rows may never be truncated, so an instance that cannot read them loads a later snapshot. One that has
-     * served waits for two, because a fallback to an earlier state would look like a loss.
+     * Skips corrupt rows by loading a later snapshot, since they may never be truncated. An instance that has served
+     * clients waits for two later snapshots, because a fallback to an earlier state would look like data loss.
      */
     private void bypass(SharedLogException failure) {
         triedBypass = true;
@@ -412,7 +411,7 @@ final class Participant implements SnapshotLoader.Host {
             // A new leader may not have seen the outage. If the leader has kept writing, only this instance was
             // disconnected.
             boolean leaderFailed = fold.term != appendedTerm || presence.isLeaderSilent(loop.now());
-            // A stall can cause a takeover, and the successor has then waited only since its claim.
+            // A leader that a stall has deposed logs the outage, since its successor has measured only a part of it.
             boolean deposed = led && attachment.format() > 1;
             if (isServing() && (leads() || deposed || (leaderFailed && appends.failure() != null))) {
                 outageNanos = Math.max(outageNanos, tookNanos);
@@ -576,7 +575,7 @@ final class Participant implements SnapshotLoader.Host {
         suspend(revision);
     }
 
-    /** An instance that never served is no witness. It only needs the store to pass the revisions that it has had. */
+    /** Makes the next hello raise the store above a revision. It compacts only if this instance has ever served. */
     private void suspend(long revision) {
         boolean witness = ready.isDone();
         if (witness || revision > 1) {
@@ -626,7 +625,7 @@ final class Participant implements SnapshotLoader.Host {
     private void publishStatus() {
         ConsensusStatus before = status;
         long leader = isServing() && trouble() == null ? fold.leader : 0;
-        // A reload passes earlier terms, until the jump of format 2 lifts the term again.
+        // In format 2, the reported term must not fall while a reload replays rows of earlier terms.
         long term = isServing() || attachment.format() == 1 ? fold.term : Math.max(fold.term, before.term());
         boolean changed = leader != before.leaderId() || term != before.term();
         if (changed || fold.index != before.lastIndex()) {

@@ -24,7 +24,7 @@ final class Presence {
     private final long self;
     private final Fold fold;
     private final Map<Long, Long> seenNanos = new HashMap<>();
-    private final Map<Long, Long> differing = new TreeMap<>(); // to the first index with a difference
+    private final Map<Long, Long> differing = new TreeMap<>(); // first index with another checksum, by instance
     private boolean wantsLead;
     private long loweredQuota; // as it was last logged; 0 if the stored quota applies
 
@@ -42,7 +42,7 @@ final class Presence {
         fold.instances.keySet().forEach(id -> seen(id, now));
     }
 
-    /** Counts the silence before the startup by the database's clock, or short-lived instances would never see any. */
+    /** Backdates the timeouts by the database's clock, so that short-lived instances detect silent peers too. */
     void inherit(long clockMicros, long now) {
         fold.instances.forEach((id, one) -> seen(
                 id,
@@ -74,7 +74,7 @@ final class Presence {
         loweredQuota = lowered;
     }
 
-    /** Returns the claim or the drops that are due, given that all rows up to a time are applied. */
+    /** Returns the items that claim leadership or drop silent instances. All rows up to the time are applied. */
     List<Batch.Item> dueItems(long nanos) {
         if (fold.leader != self) {
             return wantsLead || isLeaderSilent(nanos)

@@ -107,10 +107,10 @@ public interface Replica {
     List<Bytes> leaseCommands(boolean flush);
 
     /**
-     * Called when an own append has succeeded. Returns whether the leases need a further one.
+     * Called when this instance's append has succeeded. Returns whether the leases need a further append.
      *
      * @param stalledNanos the time in which appends have failed or were overdue; usually 0
-     * @param grace whether to give the leases the grace at once, as format 1 does after a long time
+     * @param grace whether all leases get a grace period at once, as after a long outage in format 1
      */
     boolean appended(long stalledNanos, boolean grace, boolean leads);
 }

@@ -50,7 +50,7 @@ final class SnapshotKeeper {
     private Scrub scrub = Scrub.of();
     private long newestRow;
     private long olderRow;
-    private long scrubbedRow; // of the older snapshot, when it has last passed
+    private long scrubbedRow; // the row of the older snapshot if its last scrub found no fault; otherwise 0
     private long prunedRow;
     private long surveyedNanos;
     private long dueBytes;
@@ -140,7 +140,7 @@ final class SnapshotKeeper {
         newestRow = kept.isEmpty() ? 0 : kept.get(0).position().row();
         olderRow = kept.size() < KEPT ? 0 : kept.get(1).position().row();
         boolean onlyCopy = kept.size() < KEPT && !catalog.hasOrigin(); // as after an import
-        boolean miscounts = newestRow <= fold.position.row() && newest.logBytes() > fold.bytes; // no hash covers it
+        boolean miscounts = newestRow <= fold.position.row() && newest.logBytes() > fold.bytes; // bad manifest
         dueBytes =
                 onlyCopy || miscounts ? 0 : newest.logBytes() + Math.max(options.snapshotBytes(), newest.sizeBytes());
         surveyedNanos = now;
@@ -159,7 +159,7 @@ final class SnapshotKeeper {
         }
     }
 
-    /** Returns the first row to keep. A present instance must find its next rows, since a reload fails its writes. */
+    /** Returns the first row to keep. Truncating rows that an instance has yet to apply would force it to reload. */
     private long keptRow() {
         long row = olderRow;
         for (Fold.Instance instance : fold.instances.values()) {

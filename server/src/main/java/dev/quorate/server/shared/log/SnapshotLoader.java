@@ -30,7 +30,6 @@ final class SnapshotLoader {
     /** After a failure, this many polls of an unchanged catalog precede the next download. They take about 10 s. */
     private static final int IDLE_POLLS = 20;
 
-    /** The instance that loads. */
     interface Host {
         /** Called before the download of the state at a position. May throw a {@link SharedLogException}. */
         void loading(Server server, Position position);
@@ -77,7 +76,6 @@ final class SnapshotLoader {
         return failure;
     }
 
-    /** Makes the next call. */
     void step(Lane lane) {
         if (replay != null) {
             if (replay.step(log, lane)) {
@@ -143,9 +141,7 @@ final class SnapshotLoader {
         failed.clear();
     }
 
-    /**
-     * Throws unless the instance can hold the quota, or may lower it because that is small and leaves the data room.
-     */
+    /** Throws unless the instance can hold the quota or, if that is a small default, twice the current data. */
     static void requireQuota(Replica replica, long quota) {
         if (replica.limits().configured() != 0 || quota > Replica.MEMORY_QUOTA_BYTES) {
             requireCapacity(replica, "the quota of the store has", quota, 1);

@@ -48,7 +48,7 @@ public final class Lane {
         return busy || failure != null ? loop.now() - sinceNanos : 0;
     }
 
-    /** Returns why the calls do not succeed, unless that has only just begun and may pass. */
+    /** Returns the failure to report, or null. Only unusable tables are reported without a delay. */
     public @Nullable SharedLogException trouble() {
         boolean lasts = waitedNanos() > UNAVAILABLE_NANOS;
         if (failure != null) {
@@ -65,7 +65,7 @@ public final class Lane {
         obsolete = true;
     }
 
-    /** As the other method, but unusable tables are an answer, and cause no retry. */
+    /** Passes the result of a call to a step. An {@code UNUSABLE} failure goes to {@code unusable}, without a retry. */
     public <T> void await(CompletableFuture<T> call, Consumer<? super T> then, Consumer<String> unusable) {
         CompletableFuture<Runnable> answer = call.handle((result, thrown) -> {
             if (thrown == null) {

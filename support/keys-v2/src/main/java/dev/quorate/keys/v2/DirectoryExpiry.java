@@ -71,7 +71,8 @@ final class DirectoryExpiry {
             served = signals.get();
             for (WatchResponse response = stream.poll(); response != null; response = stream.poll()) {
                 if (response.compactRevision() > 0) {
-                    // The first start may lie in the gap of a jump, and no response says where that gap begins.
+                    // A jump may have skipped the first start revision. Retry from 1 to learn the real compact
+                    // revision.
                     subscribe(refused ? response.compactRevision() : 1);
                     refused = true;
                 }
