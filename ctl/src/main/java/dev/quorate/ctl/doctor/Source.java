@@ -88,7 +88,7 @@ record Source(
         return (status != null && status.leader() == 0) || (!reads() && metrics.value("etcd_server_has_leader") == 0);
     }
 
-    /** Returns whether its log is in a database. Any one of the answers shows that. A proxy has the ID 0. */
+    /** Returns whether the metrics, problems or member list show a log in a database. A proxy has the ID 0. */
     boolean isInstance() {
         return !metrics.named("quorate_database_up").isEmpty()
                 || (list != null && list.stream().anyMatch(one -> Check.of(one) == Check.DATABASE))

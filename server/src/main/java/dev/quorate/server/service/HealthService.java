@@ -83,7 +83,7 @@ final class HealthService implements Health {
         };
     }
 
-    /** Only the instances of a log in a database lack peer URLs. */
+    /** Recognizes a log in a database by its member list, in which no member has a peer URL. */
     @Override
     public Optional<String> databaseFault() {
         return !hasLeader()

@@ -20,7 +20,7 @@ final class RecentRequests {
 
     private @Nullable ChannelId last;
     private long lastNanos;
-    private long previousNanos; // of the latest request on another connection than the last
+    private long previousNanos; // time of the latest request on any connection except the last one
 
     private RecentRequests() {}
 

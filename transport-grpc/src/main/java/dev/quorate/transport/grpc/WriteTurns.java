@@ -26,7 +26,7 @@ final class WriteTurns extends ChannelDuplexHandler {
     private static final int TURN_BYTES_MIN = 256 << 10;
     private static final int TURN_BYTES_MAX = 4 << 20;
 
-    /** Bytes of the next turn for each byte of requests. Up to 4 KiB of requests leave it at its minimum. */
+    /** Bytes that the next turn may write per byte read. Up to 4 KiB read, the turn keeps its minimum size. */
     private static final int WRITTEN_PER_READ = 64;
 
     /** Index of a user-defined writability flag. The traffic shapers of Netty use 1 to 3. */

@@ -122,7 +122,7 @@ public final class MemberProblems {
                         + ". This member has no client port, so make these calls through its services(), or set listen-client-urls";
     }
 
-    /** Instances share one quota, and reclaim space by themselves. */
+    /** Adapts a remedy to an instance on a database, which shares its quota and may have no client port. */
     static String forInstance(Problem problem, boolean hasPort) {
         String remedy = ProblemCode.QUOTA_KEYS.is(problem)
                 ? "`quoratectl du` shows what takes the space. Save a snapshot and delete keys, or start an instance with a larger --quota-backend-bytes, which applies to the whole store once each instance has the heap or a storage engine on disk for it"
