@@ -15,12 +15,15 @@ test('the console of a store in a database', async (t) => {
   await member.restore(join(folder, 'snapshot'), '--bump-revision=22098765432100', '--mark-compacted');
   const page = await openConsole(t, member, '#/cluster');
 
-  await t.test('shows no connections or lag for members without peers', async () => {
-    await page.route('**/v3/cluster/member/list', (route) =>
-      route.fulfill({ json: { members: [{ ID: '10', name: 'other', clientURLs: ['http://other:2379'] }] } }));
-    const row = page.getByRole('row').filter({ hasText: 'other' });
-    await row.waitFor();
-    assert.deepEqual(await row.getByRole('cell').allTextContents(), ['other', 'a', 'instance', 'not checked', '–', '–', 'http://other:2379']);
+  await t.test('shows no connections or lag for instances, also those of 0.0.8, which report no kind of log', async () => {
+    for (const [name, body, peerURLs] of [['present', 'quorate_log_info{kind="database"} 1\n', ['http://other:2380']], ['earlier', '', []]]) {
+      await page.route('**/metrics*', (route) => route.fulfill({ body }));
+      await page.route('**/v3/cluster/member/list', (route) =>
+        route.fulfill({ json: { members: [{ ID: '10', name, peerURLs, clientURLs: ['http://other:2379'] }] } }));
+      const row = page.getByRole('row').filter({ hasText: name });
+      await row.waitFor();
+      assert.deepEqual(await row.getByRole('cell').allTextContents(), [name, 'a', 'instance', 'not checked', '–', '–', 'http://other:2379']);
+    }
   });
 
   await t.test('shows the state of the database, and what is unknown', async () => {

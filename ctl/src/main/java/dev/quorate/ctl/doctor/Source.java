@@ -88,8 +88,14 @@ record Source(
         return (status != null && status.leader() == 0) || (!reads() && metrics.value("etcd_server_has_leader") == 0);
     }
 
-    /** Returns whether the metrics, problems or member list show a log in a database. A proxy has the ID 0. */
+    /** Returns whether the member's log is in a database. */
     boolean isInstance() {
+        String kind = metrics.label("quorate_log_info", "kind");
+        return kind.isEmpty() ? looksLikeInstance() : kind.equals("database");
+    }
+
+    /** The fallback for release 0.0.8 and for unreachable metrics. A proxy has no peer URLs either, but the ID 0. */
+    private boolean looksLikeInstance() {
         return !metrics.named("quorate_database_up").isEmpty()
                 || (list != null && list.stream().anyMatch(one -> Check.of(one) == Check.DATABASE))
                 || (metrics.all().isEmpty()

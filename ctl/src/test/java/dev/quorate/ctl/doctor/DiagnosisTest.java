@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Builds the answers of random clusters without problem lists, with a known fault, and expects just that fault. */
 class DiagnosisTest {
@@ -103,8 +105,9 @@ class DiagnosisTest {
         return Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW));
     }
 
-    @Test
-    void advisesSnapshotsBeforeInstancesOfTwoPrimariesDiscardTheirData() {
+    @ParameterizedTest
+    @ValueSource(strings = {"quorate_log_info{kind=\"database\"} 1", "quorate_database_up 1", ""})
+    void advisesSnapshotsBeforeInstancesOfTwoPrimariesDiscardTheirData(String metrics) {
         List<Source> sources = new ArrayList<>();
         for (int id = 1; id <= 2; id++) {
             Member only = new Member(id, "m" + id, List.of(), List.of("http://h" + id + ":1"), false);
@@ -116,7 +119,7 @@ class DiagnosisTest {
                     List.of(only),
                     null,
                     0,
-                    Samples.parse("quorate_database_up 1\n"),
+                    Samples.parse(metrics),
                     "",
                     List.of(),
                     new HashMap<>(),

@@ -52,6 +52,7 @@ final class Failures {
             "correct the parameters of the URL");
     private static final Rule STANDBYS = new Rule("08001 .*targetServerType", Kind.UNAVAILABLE, PROMOTE);
     private static final Rule UNREACHABLE = new Rule("08|57P", Kind.UNAVAILABLE, REACH);
+    private static final Rule UNREADABLE = new Rule(Salvage.UNREADABLE, Kind.UNUSABLE, Salvage.REMEDY);
     private static final Rule OTHER = new Rule("", Kind.UNAVAILABLE, "see the database's log");
     private static final List<Rule> RULES = List.of(
             TLS,
@@ -87,7 +88,7 @@ final class Failures {
                     "QS002",
                     Kind.UNUSABLE,
                     "let the URL lead to the former store again, or restart this instance to use the new one"),
-            new Rule(Salvage.UNREADABLE, Kind.UNUSABLE, Salvage.REMEDY),
+            UNREADABLE,
             new Rule("QS003", Kind.UNUSABLE, "upgrade Quorate on this instance"),
             new Rule(
                     "QS004",
@@ -187,5 +188,9 @@ final class Failures {
 
     static boolean findsNoPrimary(Throwable failure) {
         return List.of(UNREACHABLE, STANDBYS).contains(diagnose(failure).rule);
+    }
+
+    static boolean isUnreadable(Throwable failure) {
+        return diagnose(failure).rule.equals(UNREADABLE);
     }
 }

@@ -61,7 +61,7 @@ final class Salvage {
 
     /** Throws the failure again, unless an unreadable page has caused it. */
     static void requireUnreadable(SQLException failure) throws SQLException {
-        if (!Failures.of(failure).remedy().equals(REMEDY)) {
+        if (!Failures.isUnreadable(failure)) {
             throw failure;
         }
     }

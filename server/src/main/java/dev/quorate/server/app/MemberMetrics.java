@@ -81,22 +81,15 @@ final class MemberMetrics {
     }
 
     private void logAlarm(AlarmMember alarm) {
-        String remedy = alarm.alarm() == AlarmType.NOSPACE
-                ? "save a snapshot, compact and defragment"
-                : "keep the data directory, replace the member";
-        boolean endsByItself = alarm.alarm() == AlarmType.NOSPACE
-                && (settings.sharedLog()
-                        || settings.config().cluster().autopilot().enabled());
+        String remedy = alarm.alarm() != AlarmType.NOSPACE
+                ? "keep the data directory, replace the member, then disarm the alarm"
+                : settings.reclaimsSpace()
+                        ? "save a snapshot and delete keys, unless the automatic compaction frees enough"
+                        : "save a snapshot, compact and defragment, then disarm the alarm";
         LOG.atWarn()
                 .addKeyValue("alarm", alarm.alarm())
                 .addKeyValue("from", Long.toHexString(alarm.memberId()))
-                .addKeyValue(
-                        "remedy",
-                        endsByItself
-                                ? "save a snapshot and delete keys, unless "
-                                        + (settings.sharedLog() ? "the automatic compaction" : "the autopilot")
-                                        + " frees enough"
-                                : remedy + ", then disarm the alarm")
+                .addKeyValue("remedy", remedy)
                 .log("alarm raised");
     }
 

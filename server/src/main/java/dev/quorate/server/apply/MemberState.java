@@ -28,6 +28,7 @@ import dev.quorate.server.replication.RequestTimes;
 import dev.quorate.server.replication.SlowRequests;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Headers;
+import dev.quorate.server.runtime.LogKind.Trait;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.transfer.OpenSnapshots;
 import java.util.ArrayList;
@@ -118,7 +119,7 @@ public record MemberState(
                 lessor,
                 membership,
                 new AlarmStore(storedAlarms(engine)),
-                restoreAuth(engine, settings.auth(), settings.sharedLog()),
+                restoreAuth(engine, settings.auth(), settings.log().has(Trait.READABLE_BY_OTHERS)),
                 cause -> {
                     if (ChecksumException.isIn(cause) && settings.isReplaceable()) {
                         environment.faults().fail(cause);

@@ -12,6 +12,7 @@ import dev.quorate.log.Logs;
 import dev.quorate.schema.Command;
 import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.AsyncDelays;
+import dev.quorate.server.runtime.LogKind.Trait;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.RetriedWork;
 import dev.quorate.server.transfer.OpenSnapshots;
@@ -413,7 +414,7 @@ public final class SpaceAlarm {
                 .addKeyValue("quota-bytes", state.quota().limitBytes())
                 .addKeyValue(
                         "remedy",
-                        settings.sharedLog()
+                        settings.log().has(Trait.HOLDS_STORE)
                                 ? remedy + ". An instance defragments and disarms by itself once it has room"
                                 : remedy)
                 .log(message);

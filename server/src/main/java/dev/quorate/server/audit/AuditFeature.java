@@ -3,6 +3,7 @@ package dev.quorate.server.audit;
 
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.feature.FeatureHost;
 import dev.quorate.server.feature.MemberFeature;
@@ -11,6 +12,7 @@ import dev.quorate.server.runtime.OpenParts;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +59,12 @@ public final class AuditFeature implements MemberFeature {
             throw new BootException("cannot open the audit log: " + FailureText.of(e), e);
         }
     }
+
+    @Override
+    public void start(RaftLog log, BooleanSupplier ready) {} // audit() starts the writer
+
+    @Override
+    public void startInstance(StartingInstance instance, BooleanSupplier ready) {} // audit() starts the writer
 
     @Override
     public void close() {

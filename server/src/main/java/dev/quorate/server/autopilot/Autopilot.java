@@ -7,6 +7,7 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
+import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.backup.InitialSnapshots;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -165,6 +167,14 @@ public final class Autopilot implements MemberFeature {
     }
 
     /** Only now does {@code quoratectl recover} report its success. */
+    @Override
+    public void start(RaftLog log, BooleanSupplier ready) {} // the work begins with join and ready
+
+    @Override
+    public void startInstance(StartingInstance instance, BooleanSupplier ready) {
+        throw new IllegalStateException("the autopilot needs Raft");
+    }
+
     @Override
     public void ready() {
         repair.announceReady();

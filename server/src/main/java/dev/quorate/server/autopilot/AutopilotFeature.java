@@ -10,6 +10,7 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
+import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.backup.BackupLocations;
@@ -43,6 +44,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -168,6 +170,14 @@ public final class AutopilotFeature implements MemberFeature {
     @Override
     public CompletableFuture<?> join(CompletableFuture<Void> published) {
         return prepared().join(published);
+    }
+
+    @Override
+    public void start(RaftLog log, BooleanSupplier ready) {} // the work begins with join and ready
+
+    @Override
+    public void startInstance(StartingInstance instance, BooleanSupplier ready) {
+        throw new IllegalStateException("the autopilot needs Raft");
     }
 
     @Override

@@ -99,6 +99,11 @@ public final class BackupFeature implements MemberFeature {
     }
 
     @Override
+    public void startInstance(StartingInstance instance, BooleanSupplier ready) {
+        throw new IllegalStateException("scheduled backups need Raft");
+    }
+
+    @Override
     public void stop() {
         schedule.join().close();
     }

@@ -20,6 +20,7 @@ import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.problem.check.MemberProblems;
 import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.LogKind;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.shared.DatabaseMonitor;
 import dev.quorate.server.shared.SharedMember;
@@ -58,6 +59,16 @@ final class SharedStartup implements LogStartup {
     }
 
     @Override
+    public LogKind kind() {
+        return LogKind.DATABASE;
+    }
+
+    @Override
+    public String joinedMessage() {
+        return "joined the store in the database";
+    }
+
+    @Override
     public boolean mayWait() {
         return true;
     }
@@ -81,7 +92,7 @@ final class SharedStartup implements LogStartup {
                                 : provider.open(folder.store(), Buckets.ALL));
         Environment environment = host.environment();
         SharedMember shared = SharedMember.assemble(
-                new MemberSettings(storeId, new SecureRandom().nextLong(1, Long.MAX_VALUE), config, !onDisk, true),
+                new MemberSettings(storeId, new SecureRandom().nextLong(1, Long.MAX_VALUE), config, !onDisk, kind()),
                 new SharedMember.Ports(
                         environment,
                         engine,
@@ -102,7 +113,7 @@ final class SharedStartup implements LogStartup {
                 log, consensus::contact, engine::sizeOnDisk, environment.clock(), environment.metrics());
         host.problems().watch(() -> monitor.poll(host.isReady()));
         for (MemberFeature feature : host.features()) {
-            feature.startInstance(member, environment, volume, host::isReady);
+            feature.startInstance(new MemberFeature.StartingInstance(member, environment, volume), host::isReady);
             host.parts().own(feature::stop);
         }
         describeWait(host, consensus::problems);

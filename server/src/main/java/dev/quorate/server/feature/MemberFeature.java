@@ -54,14 +54,13 @@ public interface MemberFeature extends AutoCloseable {
      *
      * @param ready returns whether the member has caught up and serves clients
      */
-    default void start(RaftLog log, BooleanSupplier ready) {}
+    void start(RaftLog log, BooleanSupplier ready);
 
     /**
      * Called in place of {@link #findCluster}, {@link #attach}, {@link #start} and {@link #join} if the log is in a
-     * database.
+     * database. Like {@link #start}, it has no default, so that no feature is silently off on one kind of log.
      */
-    default void startInstance(
-            dev.quorate.server.app.Member member, Environment environment, Volume volume, BooleanSupplier ready) {}
+    void startInstance(StartingInstance instance, BooleanSupplier ready);
 
     /**
      * Returns a future for which the client ports wait.
@@ -97,4 +96,7 @@ public interface MemberFeature extends AutoCloseable {
      * @param members the members that this one has to contact; empty if the feature does not know them
      */
     record KnownCluster(long memberId, long clusterId, List<Member> founders, List<Member> members) {}
+
+    /** The parts of a member whose log is in a database. */
+    record StartingInstance(dev.quorate.server.app.Member member, Environment environment, Volume volume) {}
 }

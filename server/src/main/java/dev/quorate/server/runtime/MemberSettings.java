@@ -16,18 +16,12 @@ import org.apiguardian.api.API;
  * @param clusterId id of the cluster, unsigned
  * @param memberId id of the member, unsigned
  * @param onHeap whether the storage engine is not durable, so that its rows count as heap memory
- * @param sharedLog whether the log is in a database, in place of Raft
  */
 @API(status = API.Status.INTERNAL)
-public record MemberSettings(long clusterId, long memberId, MemberConfig config, boolean onHeap, boolean sharedLog) {
-    /** Creates the settings of a Raft member. */
-    public MemberSettings(long clusterId, long memberId, MemberConfig config, boolean onHeap) {
-        this(clusterId, memberId, config, onHeap, false);
-    }
-
-    /** Creates the settings of a member with a durable engine. */
+public record MemberSettings(long clusterId, long memberId, MemberConfig config, boolean onHeap, LogKind log) {
+    /** Creates the settings of a Raft member with a durable engine. */
     public MemberSettings(long clusterId, long memberId, MemberConfig config) {
-        this(clusterId, memberId, config, false);
+        this(clusterId, memberId, config, false, LogKind.RAFT);
     }
 
     /**
@@ -42,6 +36,11 @@ public record MemberSettings(long clusterId, long memberId, MemberConfig config,
     public boolean isReplaceable() {
         return config.cluster().autopilot().enabled()
                 && config.seeds().members().keySet().stream().anyMatch(seed -> !seed.equals(name()));
+    }
+
+    /** Returns whether the cluster compacts, defragments and clears {@code NOSPACE} without an operator. */
+    public boolean reclaimsSpace() {
+        return config.cluster().autopilot().enabled() || log.has(LogKind.Trait.HOLDS_STORE);
     }
 
     public String name() {

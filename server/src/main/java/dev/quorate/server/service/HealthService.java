@@ -20,6 +20,8 @@ import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.digest.Quarantine;
 import dev.quorate.server.replication.LeaderTracker;
 import dev.quorate.server.replication.Replication;
+import dev.quorate.server.runtime.LogKind.Trait;
+import dev.quorate.server.runtime.MemberSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +39,7 @@ final class HealthService implements Health {
     private final Consensus consensus;
     private final LeaderTracker leaders;
     private final Quarantine quarantine;
-    private final long memberId;
+    private final MemberSettings settings;
     private final Defragmentations defragmentations;
     private final Supplier<List<String>> stalledWorkers;
     private final Supplier<List<Problem>> problems;
@@ -48,7 +50,7 @@ final class HealthService implements Health {
             KvService kv,
             MemberState state,
             Replication replication,
-            long memberId,
+            MemberSettings settings,
             Defragmentations defragmentations,
             Supplier<List<String>> stalledWorkers,
             Supplier<List<Problem>> problems) {
@@ -60,7 +62,7 @@ final class HealthService implements Health {
         this.consensus = replication.consensus();
         this.leaders = replication.leaders();
         this.quarantine = replication.quarantine();
-        this.memberId = memberId;
+        this.settings = settings;
         this.defragmentations = defragmentations;
         this.stalledWorkers = stalledWorkers;
     }
@@ -77,18 +79,16 @@ final class HealthService implements Health {
             case "linearizable_read" ->
                 databaseFault().map(fault -> result(name, fault)).orElseGet(() -> readCheck(name, false));
             case "data_corruption" -> result(name, corruption());
-            case "non_learner" -> result(name, membership.isLearner(memberId) ? "not supported for learner" : "");
+            case "non_learner" ->
+                result(name, membership.isLearner(settings.memberId()) ? "not supported for learner" : "");
             case AUTHENTICATION -> result(name, auth.state().enabled() ? "" : "authentication is not enabled");
             default -> throw new IllegalArgumentException("unknown health check " + name);
         };
     }
 
-    /** Recognizes a log in a database by its member list, in which no member has a peer URL. */
     @Override
     public Optional<String> databaseFault() {
-        return !hasLeader()
-                        && membership.members().stream()
-                                .allMatch(one -> one.peerUrls().isEmpty())
+        return !hasLeader() && settings.log().has(Trait.REPORTS_OUTAGES)
                 ? ProblemCode.databaseFault(problems())
                 : Optional.empty();
     }
@@ -178,7 +178,7 @@ final class HealthService implements Health {
 
     @Override
     public boolean isLearner() {
-        return membership.isLearner(memberId);
+        return membership.isLearner(settings.memberId());
     }
 
     @Override

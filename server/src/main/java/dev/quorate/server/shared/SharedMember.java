@@ -13,6 +13,7 @@ import dev.quorate.server.app.Member;
 import dev.quorate.server.replication.RequestIds;
 import dev.quorate.server.replication.Roster;
 import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.LogKind;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.shared.log.LogOptions;
 import dev.quorate.server.shared.log.SharedConsensus;
@@ -50,7 +51,7 @@ public record SharedMember(Member member, SharedConsensus log) {
 
     /** Returns a member whose services wait until its log is started. */
     public static SharedMember assemble(MemberSettings settings, Ports ports, LogOptions options) {
-        if (!settings.sharedLog()) {
+        if (settings.log() != LogKind.DATABASE) {
             throw new IllegalArgumentException("the settings are those of a Raft member");
         }
         Environment environment = ports.environment();

@@ -2,8 +2,6 @@
 package dev.quorate.server.space;
 
 import dev.quorate.raft.spi.RaftLog;
-import dev.quorate.server.app.Member;
-import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.feature.Actions;
 import dev.quorate.server.feature.FeatureHost;
 import dev.quorate.server.feature.MemberFeature;
@@ -63,8 +61,8 @@ public final class SpaceFeature implements MemberFeature {
     }
 
     @Override
-    public void startInstance(Member member, Environment environment, Volume volume, BooleanSupplier caughtUp) {
-        reclaimer.complete(SpaceReclaimer.ofInstance(member, volume, environment));
+    public void startInstance(StartingInstance instance, BooleanSupplier caughtUp) {
+        reclaimer.complete(SpaceReclaimer.ofInstance(instance.member(), instance.volume(), instance.environment()));
         ready = caughtUp;
         reclaim();
     }

@@ -2,6 +2,7 @@
 package dev.quorate.server.startup;
 
 import dev.quorate.server.app.Member;
+import dev.quorate.server.runtime.LogKind;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
@@ -9,6 +10,11 @@ import org.apiguardian.api.API;
 /** The part of a member's startup that depends on its kind of log. The constructor only checks settings. */
 @API(status = API.Status.INTERNAL)
 public interface LogStartup {
+    LogKind kind();
+
+    /** Returns the line for the server log when the member has joined. */
+    String joinedMessage();
+
     /** Reserves the ports of the log, before any file is written. */
     default void reservePorts() {}
 

@@ -3,10 +3,12 @@ package dev.quorate.server.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.feature.FeatureException;
 import dev.quorate.server.feature.MemberFeature;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +19,12 @@ class MemberLifecycleTest {
     @BeforeEach
     void installFeature() {
         lifecycle.install(List.of(new MemberFeature() {
+            @Override
+            public void start(RaftLog log, BooleanSupplier ready) {}
+
+            @Override
+            public void startInstance(StartingInstance instance, BooleanSupplier ready) {}
+
             @Override
             public Throwable onFailure(Throwable cause) {
                 throw new FeatureException("cannot write to data dir d: No space left on device");

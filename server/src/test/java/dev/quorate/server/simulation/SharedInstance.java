@@ -33,6 +33,7 @@ import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.runtime.Credentials;
 import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.LogKind;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.Pools;
 import dev.quorate.server.shared.SharedMember;
@@ -117,7 +118,7 @@ final class SharedInstance {
         MemberConfig config =
                 MemberConfig.DEFAULTS.withName("i" + id).withService(service -> service.withQuotaBytes(quotaBytes));
         SharedMember shared = SharedMember.assemble(
-                new MemberSettings(SharedDatabase.STORE_ID, id, config, smallHeap, true),
+                new MemberSettings(SharedDatabase.STORE_ID, id, config, smallHeap, LogKind.DATABASE),
                 new SharedMember.Ports(
                         environment, new MapStorageEngine(Buckets.ALL), connection, loop, world::dice, null),
                 world.options);

@@ -217,6 +217,7 @@ class PostgresOperationsIT {
                 postgres.start();
                 server.awaitReady();
                 awaitWhileAlive(metrics, "/metrics", "\nquorate_database_fsync 1");
+                awaitWhileAlive(metrics, "/metrics", "\nquorate_log_info{kind=\"database\"} 1");
                 Path backup = postgres.dump(database);
                 try (EmbeddedMember other = EmbeddedMember.inMemory()
                         .name("same")

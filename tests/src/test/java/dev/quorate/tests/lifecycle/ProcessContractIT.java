@@ -112,7 +112,7 @@ class ProcessContractIT {
             assertThat(HttpClient.newHttpClient()
                             .send(metrics, HttpResponse.BodyHandlers.ofString())
                             .body())
-                    .contains("quorate_build_info{version=\"" + version + "\"} 1");
+                    .contains("quorate_build_info{version=\"" + version + "\"} 1", "quorate_log_info{kind=\"raft\"} 1");
         }
     }
 

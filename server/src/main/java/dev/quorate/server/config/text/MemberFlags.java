@@ -71,8 +71,8 @@ public final class MemberFlags {
     }
 
     private Result read(MemberConfig now) {
-        String name =
-                in.flag("name", "Member name. Must be unique in the cluster.").text(now.name());
+        String name = in.flag("name", "Member name. Must be unique in a Raft cluster.")
+                .text(now.name());
         StorageConfig storage = storage(now.storage());
         boolean discardsV2Data = discardsV2Data();
         DatabaseFlags database = new DatabaseFlags(in);
@@ -100,7 +100,7 @@ public final class MemberFlags {
         in.group("Storage");
         Setting engine = in.flag(
                         "storage",
-                        "Storage engine: `rocksdb`, `bbolt`, `h2` or `memory`. If this is not set, an existing data directory keeps its current engine.")
+                        "Storage engine: `rocksdb`, `bbolt`, `h2` or `memory`. If this is not set, an existing data directory keeps its current engine, and an instance on PostgreSQL uses `memory`.")
                 .own();
         Setting folder =
                 in.flag("data-dir", "Data directory. The server defaults to the member name followed by `.etcd`.");

@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
 
@@ -39,6 +40,7 @@ public final class MemberProblems {
     private final Member member;
     private final Consensus consensus;
     private final Environment environment;
+    private final BiFunction<Problem, Boolean, String> remedies; // of a problem, with or without a client port
     private final long electionNanos;
     private final RecentCount elections = new RecentCount(15);
     private final RecentCount pauses = new RecentCount(5);
@@ -49,7 +51,8 @@ public final class MemberProblems {
     private long polledNanos;
     private boolean led; // at the last poll
 
-    private MemberProblems(Member member, Environment environment) {
+    private MemberProblems(Member member, Environment environment, BiFunction<Problem, Boolean, String> remedies) {
+        this.remedies = remedies;
         this.member = member;
         this.environment = environment;
         consensus = member.replication().consensus();
@@ -63,7 +66,7 @@ public final class MemberProblems {
     /** Adds the checks of a member that has joined its log to its list. */
     public static void watch(
             Member member, Environment environment, LongSupplier freeBytes, long reserveBytes, PeerProblems peers) {
-        MemberProblems checks = new MemberProblems(member, environment);
+        MemberProblems checks = new MemberProblems(member, environment, MemberProblems::forMember);
         Membership membership = member.membership();
         List<List<String>> urls = PeerUrlCheck.configured(member.settings().config());
         ProblemList list = environment.problems();
@@ -84,7 +87,7 @@ public final class MemberProblems {
 
     /** Adds the checks of an instance whose log is in a database. That log reports its own problems. */
     public static void watchInstance(Member member, Environment environment, LongSupplier freeBytes) {
-        MemberProblems checks = new MemberProblems(member, environment);
+        MemberProblems checks = new MemberProblems(member, environment, MemberProblems::forInstance);
         environment.problems().watch(() -> checks.withOwnRemedies(checks.alarms()));
         checks.watchOwnState(freeBytes, 0);
     }
@@ -100,11 +103,9 @@ public final class MemberProblems {
     }
 
     private List<Problem> withOwnRemedies(List<Problem> problems) {
-        boolean instance = member.settings().sharedLog();
         boolean hasPort = !member.settings().config().clients().listenUrls().isEmpty();
         return problems.stream()
-                .map(one -> one.withRemedy(forExpiringKeys(one)
-                        .orElseGet(() -> instance ? forInstance(one, hasPort) : forMember(one, hasPort))))
+                .map(one -> one.withRemedy(forExpiringKeys(one).orElseGet(() -> remedies.apply(one, hasPort))))
                 .toList();
     }
 
@@ -211,7 +212,7 @@ public final class MemberProblems {
         led = consensus.status().isLeader();
         if (count > PAUSES_MAX) {
             found.add(ProblemCode.STALL_PAUSES.of("the process was paused for over "
-                    + (member.settings().sharedLog() ? "a second " : "an election timeout ") + count
+                    + TimeUnit.NANOSECONDS.toMillis(electionNanos) + " ms, " + count
                     + " times in five minutes"));
         }
         return found;

@@ -31,6 +31,7 @@ import dev.quorate.server.raft.MemberAssembly;
 import dev.quorate.server.raft.PeerMetrics;
 import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.LogKind;
 import dev.quorate.server.runtime.OpenParts;
 import dev.quorate.server.startup.LogStartup;
 import dev.quorate.server.startup.ReservedPorts;
@@ -82,6 +83,16 @@ public final class RaftStartup implements LogStartup {
     @Override
     public void reservePorts() {
         peers.reservePorts();
+    }
+
+    @Override
+    public LogKind kind() {
+        return LogKind.RAFT;
+    }
+
+    @Override
+    public String joinedMessage() {
+        return "published local member to cluster through raft";
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.quorate.server.feature.MemberFeature.KnownCluster;
 import dev.quorate.server.feature.RestoredMember;
 import dev.quorate.server.raft.MemberAssembly;
 import dev.quorate.server.raft.RaftBootstrap;
+import dev.quorate.server.runtime.LogKind;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.startup.LogStartup;
 import java.io.IOException;
@@ -84,7 +85,7 @@ final class StartupSequence {
         ClusterBootstrap.Identity ids = stored.identity();
         Opened opened = ports.openAdapters(stored);
         MemberAssembly assembly = MemberAssembly.restore(
-                new MemberSettings(ids.clusterId(), ids.memberId(), config, opened.isOnHeap()),
+                new MemberSettings(ids.clusterId(), ids.memberId(), config, opened.isOnHeap(), LogKind.RAFT),
                 opened.ports(),
                 stored.indexFile());
         Member member = assembly.member();

@@ -72,7 +72,9 @@ function summary(status, members, metrics) {
 
 /** @param {Status} status @param {Member[]} members @param {Metrics | undefined} metrics @param {Report[] | undefined} reports */
 function memberTable(status, members, metrics, reports) {
-  if (members.length && !members.some((member) => member.peerURLs?.length)) return instanceTable(status, members, reports);
+  const kind = select(metrics, "quorate_log_info")[0]?.labels.kind; // missing in release 0.0.8
+  const peerless = members.length > 0 && !members.some((member) => member.peerURLs?.length);
+  if (kind ? kind === "database" : peerless) return instanceTable(status, members, reports);
   const own = sourceOf(metrics) ?? hex(status.header.member_id);
   const rows = [...members].sort((a, b) => (a.name ?? "").localeCompare(b.name ?? "")).map((member) => {
     const id = hex(member.ID);
