@@ -119,11 +119,11 @@ final class GatewayCall {
                         return GatewayStatus.of(failure).page();
                     });
         } else if (method.rpc().equals(RpcTable.WATCH)) {
-            return stream(() -> CompletableFuture.completedFuture(
-                    new WatchResponses(streamServices().watches(), this::nextMessage, settings.loop())));
+            return stream(
+                    () -> guarded(new WatchResponses(streamServices().watches(), this::nextMessage, settings.loop())));
         } else if (method.rpc().equals(RpcTable.LEASE_KEEP_ALIVE)) {
-            return stream(() -> CompletableFuture.completedFuture(
-                    new KeepAliveResponses(streamServices().leases(), this::nextMessage, settings.loop())));
+            return stream(() ->
+                    guarded(new KeepAliveResponses(streamServices().leases(), this::nextMessage, settings.loop())));
         }
         return message()
                 .thenComposeAsync(
@@ -170,8 +170,7 @@ final class GatewayCall {
                     .thenApply(source -> new ProducedResponses(source, memory, settings.loop(), settings.pool()));
         } else if (method.rpc().equals(RpcTable.OBSERVE)) {
             Bytes name = ElectionMethods.OBSERVE.request().decode(message).name();
-            return CompletableFuture.completedFuture(
-                    new LeaderResponses(streamServices().elections(), name, settings.loop()));
+            return guarded(new LeaderResponses(streamServices().elections(), name, settings.loop()));
         }
         throw new IllegalArgumentException("no gateway for " + method.rpc().name());
     }
@@ -192,13 +191,22 @@ final class GatewayCall {
                 request.caller().address());
     }
 
+    private CompletableFuture<Responses> guarded(Responses responses) {
+        return CompletableFuture.completedFuture(
+                requiresLeader()
+                        ? new GuardedResponses(responses, settings.services().health(), settings.loop())
+                        : responses);
+    }
+
+    private boolean requiresLeader() {
+        return request.header("Grpc-Metadata-Hasleader").orElse("").equals("true");
+    }
+
     private void admit() {
         if (settings.services().health().isLearner() && !method.rpc().servedByLearners()) {
             throw EtcdError.NOT_SUPPORTED_FOR_LEARNER.exception();
         }
-        boolean leaderRequired =
-                request.header("Grpc-Metadata-Hasleader").orElse("").equals("true");
-        if (leaderRequired && !settings.services().health().hasLeader()) {
+        if (requiresLeader() && !settings.services().health().hasLeader()) {
             throw EtcdError.NO_LEADER.exception();
         }
     }

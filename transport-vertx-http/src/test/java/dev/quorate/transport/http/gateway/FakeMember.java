@@ -36,6 +36,7 @@ final class FakeMember implements Watches, WatchStream {
     final List<Caller> callers = new ArrayList<>();
     CompletableFuture<PutResponse> put = CompletableFuture.failedFuture(new IllegalStateException("no response"));
     CompletableFuture<Void> callerCheck = CompletableFuture.completedFuture(null);
+    final List<Runnable> onLeaderLost = new ArrayList<>();
     boolean authEnabled;
     int watchesClosed;
     private final Queue<WatchResponse> responses = new ArrayDeque<>();
@@ -46,7 +47,13 @@ final class FakeMember implements Watches, WatchStream {
             received.add(arguments[0]);
             return put;
         }));
-        Health health = fake(Health.class, Map.of("isLearner", none -> false, "hasLeader", none -> true));
+        Health health = fake(
+                Health.class,
+                Map.of("isLearner", none -> false, "hasLeader", none -> true, "whenLeaderLost", arguments -> {
+                    Runnable callback = (Runnable) arguments[0];
+                    onLeaderLost.add(callback);
+                    return (Runnable) () -> onLeaderLost.remove(callback);
+                }));
         Auth auth = fake(
                 Auth.class,
                 Map.of(

@@ -348,6 +348,43 @@ class GatewayRoutesTest {
         assertThat(member.watchesClosed).isOne();
     }
 
+    private CompletableFuture<? extends Reply> serveRequiringLeader(String path) {
+        Map<String, List<String>> headers = Map.of("Grpc-Metadata-Hasleader", List.of("true"));
+        return serve(request(path, new SentBody(), headers, Caller.client("", "", "client")));
+    }
+
+    @Test
+    void endsOnlyTheStreamsThatRequireALeaderWhenItIsLost() {
+        CompletableFuture<? extends Reply> plain = serve(request("/v3/watch", WATCH));
+        for (String path : List.of("/v3/watch", "/v3/lease/keepalive")) {
+            CompletableFuture<? extends Reply> reply = serveRequiringLeader(path);
+            assertThat(reply).isNotDone();
+
+            List.copyOf(member.onLeaderLost).forEach(Runnable::run);
+
+            assertThat(reply).as(path).isDone();
+            assertThat(reply.join().status()).isEqualTo(503);
+            assertThat(member.onLeaderLost).isEmpty();
+        }
+        assertThat(plain).isNotDone();
+    }
+
+    @Test
+    void reportsALostLeaderAfterTheResponseThatTheClientIsStillReading() {
+        CompletableFuture<? extends Reply> reply = serveRequiringLeader("/v3/watch");
+        member.respond(1);
+        Body lines = ((ReplyStream) reply.join()).body();
+
+        List.copyOf(member.onLeaderLost).forEach(Runnable::run);
+
+        assertThat(member.watchesClosed).isOne();
+        assertThat(lines.next().join().toUtf8()).contains("\"created\":true");
+        assertThat(lines.next().join().toUtf8()).contains("etcdserver: no leader");
+        assertThat(lines.next().join()).isEqualTo(Bytes.EMPTY);
+        lines.close();
+        assertThat(member.onLeaderLost).isEmpty();
+    }
+
     @Test
     void callsWaitForAFreeStream() {
         member.put = CompletableFuture.completedFuture(new PutResponse(FakeMember.HEADER, null));
