@@ -49,7 +49,7 @@ CLUSTER = "three members, mTLS"
 # The description of each row, with the names of the setup in braces, and its figures.
 ROWS: dict[str, tuple[str, tuple[Figure, ...]]] = {
     "three-put1": (f"puts, 1 client, {CLUSTER}", (THROUGHPUT, P50, P99, CPU, PEAK, WRITTEN)),
-    "three-put100": (f"puts, 100 clients, {CLUSTER}", (*REQUESTS, WRITTEN)),
+    "three-put100": (f"puts, 100 clients, {CLUSTER}, warm", (*REQUESTS, WRITTEN)),
     "three-put1000": (f"puts, 1,000 clients, {CLUSTER}", (*REQUESTS, WRITTEN)),
     "three-get1000": (f"gets, 1,000 clients, {CLUSTER}", (THROUGHPUT, P99, CPU)),
     "three-kubernetes": (f"Kubernetes-like load, {CLUSTER}", KUBERNETES),
