@@ -62,11 +62,25 @@ class PingAckDelayTest {
     void sendsAHeldAcknowledgementBetweenFramesOnceMuchWasSent() {
         channel.writeAndFlush(frame(PING, 1, 8));
         channel.writeAndFlush(frame(PING, 1, 8));
+        channel.advanceTimeBy(10, TimeUnit.MILLISECONDS);
         ByteBuf large = frame(0, 0, 40_000);
         channel.writeAndFlush(large.readRetainedSlice(39_000));
         assertThat(sent()).isEqualTo(17 + 39_000);
         channel.writeAndFlush(large);
         assertThat(sent()).isEqualTo(1009 + 17);
+    }
+
+    @Test
+    void letsTheClientMeasureLargeResponsesForTenMilliseconds() {
+        channel.writeAndFlush(frame(PING, 1, 8));
+        channel.writeAndFlush(frame(0, 0, 40_000));
+        channel.writeAndFlush(frame(PING, 1, 8));
+        channel.advanceTimeBy(9, TimeUnit.MILLISECONDS);
+        channel.writeAndFlush(frame(0, 0, 40_000));
+        assertThat(sent()).isEqualTo(17 + 2 * 40_009);
+        channel.advanceTimeBy(1, TimeUnit.MILLISECONDS);
+        channel.runPendingTasks();
+        assertThat(sent()).isEqualTo(17);
     }
 
     @Test
