@@ -94,7 +94,7 @@ record Source(
         return kind.isEmpty() ? looksLikeInstance() : kind.equals("database");
     }
 
-    /** The fallback for release 0.0.8 and for unreachable metrics. A proxy has no peer URLs either, but the ID 0. */
+    /** The fallback for release 0.0.8 and for unreachable metrics. A proxy has no peer URLs either, but its ID is 0. */
     private boolean looksLikeInstance() {
         return !metrics.named("quorate_database_up").isEmpty()
                 || (list != null && list.stream().anyMatch(one -> Check.of(one) == Check.DATABASE))

@@ -166,15 +166,15 @@ public final class Autopilot implements MemberFeature {
         return Objects.requireNonNull(running).start(published);
     }
 
-    /** Only now does {@code quoratectl recover} report its success. */
     @Override
-    public void start(RaftLog log, BooleanSupplier ready) {} // the work begins with join and ready
+    public void start(RaftLog log, BooleanSupplier ready) {} // join() starts the background work
 
     @Override
     public void startInstance(StartingInstance instance, BooleanSupplier ready) {
         throw new IllegalStateException("the autopilot needs Raft");
     }
 
+    /** Only now does {@code quoratectl recover} report its success. */
     @Override
     public void ready() {
         repair.announceReady();

@@ -173,7 +173,7 @@ public final class AutopilotFeature implements MemberFeature {
     }
 
     @Override
-    public void start(RaftLog log, BooleanSupplier ready) {} // the work begins with join and ready
+    public void start(RaftLog log, BooleanSupplier ready) {} // join() starts the background work
 
     @Override
     public void startInstance(StartingInstance instance, BooleanSupplier ready) {

@@ -18,7 +18,7 @@ public enum LogKind {
         READABLE_BY_OTHERS,
         /** Each member loads a disposable copy of the store from the log, and members come and go at any time. */
         HOLDS_STORE,
-        /** The log's problems explain why there is no leader. */
+        /** The log reports the cause of an outage, which health checks show in place of "no leader". */
         REPORTS_OUTAGES
     }
 

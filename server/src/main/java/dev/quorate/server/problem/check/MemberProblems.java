@@ -40,7 +40,7 @@ public final class MemberProblems {
     private final Member member;
     private final Consensus consensus;
     private final Environment environment;
-    private final BiFunction<Problem, Boolean, String> remedies; // of a problem, with or without a client port
+    private final BiFunction<Problem, Boolean, String> remedies; // forMember or forInstance
     private final long electionNanos;
     private final RecentCount elections = new RecentCount(15);
     private final RecentCount pauses = new RecentCount(5);

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Responses that end with {@code no leader} once the member has had none for some time, as over gRPC. */
+/** Responses that end with {@code no leader} after three election timeouts without a leader, as over gRPC. */
 final class GuardedResponses implements Responses {
     private final Responses responses;
     private final Runnable unregister;
