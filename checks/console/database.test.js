@@ -17,7 +17,7 @@ test('the console of a store in a database', async (t) => {
 
   await t.test('shows no connections or lag for instances, also those of 0.0.8, which report no kind of log', async () => {
     for (const [name, body, peerURLs] of [['present', 'quorate_log_info{kind="database"} 1\n', ['http://other:2380']], ['earlier', '', []]]) {
-      await page.route('**/metrics*', (route) => route.fulfill({ body }));
+      await page.route('**/metrics', (route) => route.fulfill({ body }));
       await page.route('**/v3/cluster/member/list', (route) =>
         route.fulfill({ json: { members: [{ ID: '10', name, peerURLs, clientURLs: ['http://other:2379'] }] } }));
       const row = page.getByRole('row').filter({ hasText: name });
@@ -30,10 +30,10 @@ test('the console of a store in a database', async (t) => {
     for (const [up, bytes, standby, state, tables] of [[1, 4096, 0, 'Available', 'standby: no'], [0, NaN, NaN, 'Unavailable', 'standby: unknown']]) {
       const body = Object.entries({ up, lag_seconds: 7.5, losses_total: 2, size_bytes: bytes, synchronous_standby: standby })
         .map(([name, value]) => `quorate_database_${name} ${value}\n`).join('');
-      await page.route('**/metrics*', (route) => route.fulfill({ body }));
+      await page.route('**/metrics', (route) => route.fulfill({ body }));
       await page.getByRole('group', { name: 'Tables' }).getByText(tables).waitFor();
       assert.equal(await page.getByRole('group', { name: 'Database' }).textContent(), `Database${state}caught up 7 s ago; losses: 2`);
-      await page.unroute('**/metrics*');
+      await page.unroute('**/metrics');
     }
   });
 
