@@ -4,6 +4,7 @@ package dev.quorate.server.raft;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.model.Member;
+import dev.quorate.membership.MemberIds;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.ConfChange;
@@ -15,6 +16,8 @@ import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.Commands;
 import dev.quorate.schema.MemberRecords;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.PeerConfig;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
 import java.util.ArrayList;
@@ -144,6 +147,29 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
             }
         }
         return urls;
+    }
+
+    /**
+     * Returns whether this member has bootstrapped its cluster alone, and has never had a peer. The cluster id is the
+     * hash of the initial member ids, and a later member stays listed as a member or as removed.
+     */
+    public boolean hasAlwaysBeenAlone() {
+        return clusterId == MemberIds.ofCluster(List.of(memberId))
+                && applied >= log.snapshot().index() // otherwise the rows are incomplete
+                && rows.removed().isEmpty()
+                && peerUrls().keySet().equals(Set.of(memberId))
+                && changesUpTo(lastIndex()).stream().allMatch(change -> change.nodeId() == memberId);
+    }
+
+    /**
+     * Returns whether this is the log of a plain store: it has always been alone, and still has the default peer URL or
+     * the default name. The caller checks that the directory has no record of the autopilot.
+     */
+    public boolean isPlain() {
+        Member row = rows.member(memberId);
+        return hasAlwaysBeenAlone()
+                && (PeerConfig.DEFAULTS.advertiseUrls().equals(peerUrls().get(memberId))
+                        || (row != null && row.name().equals(MemberConfig.DEFAULTS.name())));
     }
 
     /** Returns whether this member is removed up to an entry. Its id can then never vote again. */
