@@ -20,7 +20,7 @@
       <directory>${project.basedir}/..</directory>
       <outputDirectory>.</outputDirectory>
       <includes><include>LICENSE</include><include>README.md</include><include>CHANGELOG.md</include><include>CONTRIBUTING.md</include>
-        <include>SECURITY.md</include><include>docs/</include><include>examples/</include></includes>
+        <include>UPGRADING.md</include><include>SECURITY.md</include><include>docs/</include><include>examples/</include></includes>
       <excludes><exclude>**/target/</exclude></excludes>
     </fileSet>
   </fileSets>

@@ -222,12 +222,14 @@ class SettingsTest {
 
     /** Release 0.0.7 reads every duration in the file with the syntax that etcd's durations still have. */
     @ParameterizedTest
-    @ValueSource(strings = {"CHANGELOG.md", "docs/operators/older-releases.md"})
-    void upgradeAndDowngradeStepsShowADurationThatBothReleasesRead(String page, @TempDir Path folder)
+    @ValueSource(strings = {"## From 0.0.7", "### From 0.0.8 back to 0.0.7"})
+    void upgradeAndDowngradeStepsShowADurationThatBothReleasesRead(String heading, @TempDir Path folder)
             throws IOException {
+        String page = Files.readString(Path.of("../UPGRADING.md"));
+        int start = page.indexOf(heading);
         Matcher advice = Pattern.compile("`backup-interval: (\\w+)` for six hours")
-                .matcher(Files.readString(Path.of("..", page)));
-        assertThat(advice.find()).as("an example in %s", page).isTrue();
+                .matcher(page.substring(start, page.indexOf("\n#", start)));
+        assertThat(advice.find()).as("an example under %s", heading).isTrue();
         for (String key : List.of("backup-interval", "grpc-keepalive-min-time")) {
             assertThat(ofFile(folder, key + ": " + advice.group(1)).get(key))
                     .isEqualTo(Duration.ofHours(6).toNanos() + "ns");
