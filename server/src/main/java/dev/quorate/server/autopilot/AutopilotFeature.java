@@ -21,6 +21,7 @@ import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.DirectoryLock;
 import dev.quorate.server.datadir.MemberCheck;
 import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.datadir.StorageEngines;
@@ -77,29 +78,27 @@ public final class AutopilotFeature implements MemberFeature {
         raft.checkV2Data();
         Path spool = data.resolve("initial-snapshot.spool");
         RecoverFiles requests = new RecoverFiles(data, host.clock()::wallMillis);
-        try (InstanceFolder folder =
-                new InstanceFolder(data, () -> DataDir.open(data, null)::close, new Storage(raft), requests)) {
-            Autopilot.Ports ports = new Autopilot.Ports(
-                    folder,
-                    new Network(raft),
-                    host.clock(),
-                    host.threads().timer(),
-                    new SecureRandom()::nextLong,
-                    actions,
-                    host.problems());
-            try (Autopilot starting =
-                    new Autopilot(config, ports, snapshotFiles(host, spool), host.waits()::setAwaited)) {
-                host.waits()
-                        .setAwaited("the seeds "
-                                + String.join(", ", config.seeds().members().keySet()));
-                autopilot = starting;
-                for (Future<?> wait = starting.advance(); wait != null; wait = starting.advance()) {
-                    await(wait, host.waits());
-                }
-                host.waits().setAwaited("");
-            } finally {
-                deleteSpool(spool);
+        DirectoryLock lock = adapters.passed(DirectoryLock.class).orElseThrow();
+        InstanceFolder folder = new InstanceFolder(data, lock, new Storage(raft), requests);
+        Autopilot.Ports ports = new Autopilot.Ports(
+                folder,
+                new Network(raft),
+                host.clock(),
+                host.threads().timer(),
+                new SecureRandom()::nextLong,
+                actions,
+                host.problems());
+        try (Autopilot starting = new Autopilot(config, ports, snapshotFiles(host, spool), host.waits()::setAwaited)) {
+            host.waits()
+                    .setAwaited("the seeds "
+                            + String.join(", ", config.seeds().members().keySet()));
+            autopilot = starting;
+            for (Future<?> wait = starting.advance(); wait != null; wait = starting.advance()) {
+                await(wait, host.waits());
             }
+            host.waits().setAwaited("");
+        } finally {
+            deleteSpool(spool);
         }
     }
 

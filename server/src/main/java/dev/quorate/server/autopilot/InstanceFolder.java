@@ -13,6 +13,7 @@ import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.DifferencesFile;
+import dev.quorate.server.datadir.DirectoryLock;
 import dev.quorate.server.datadir.MemberCheck;
 import dev.quorate.server.datadir.Mounts;
 import dev.quorate.server.datadir.RecoverFiles;
@@ -33,7 +34,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -63,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 @API(status = API.Status.INTERNAL)
-public final class InstanceFolder implements InstanceStore, AutoCloseable {
+public final class InstanceFolder implements InstanceStore {
     private static final String RECORD = DataDir.AUTOPILOT_RECORD;
     private static final String REMOVED = "member.removed";
     private static final String RETAINED = "member.retained";
@@ -72,10 +72,9 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     private final Path member;
     private final Path removed;
     private final Path retained;
-    private final Supplier<Runnable> locking;
+    private final DirectoryLock lock;
     private final Storage storage;
     private final RecoverRequests requests;
-    private Runnable unlock;
 
     /** The store and the log in the directory. */
     public interface Storage {
@@ -83,28 +82,27 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
 
         boolean holdsStore();
 
-        /** See {@link InstanceStore#withStore}. It takes the lock of the directory itself. */
+        /** See {@link InstanceStore#withStore}. */
         <T> T open(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work);
 
         /** Calls {@link MemberCheck#verify} on {@code member} or a copy of it. */
         void verify(Path folder) throws IOException;
     }
 
-    /**
-     * Locks the directory until {@link #close}. After that, the member holds the lock, and this object can still be
-     * used.
-     *
-     * @param locking creates and locks {@code member}, and returns what unlocks it
-     */
-    public InstanceFolder(Path data, Supplier<Runnable> locking, Storage storage, RecoverRequests requests) {
+    /** Creates {@code member}, and locks it until {@code lock} is closed. */
+    public InstanceFolder(Path data, DirectoryLock lock, Storage storage, RecoverRequests requests) {
         this.data = data;
-        this.locking = locking;
+        this.lock = lock;
         this.storage = storage;
         this.requests = requests;
         member = data.resolve("member");
         removed = data.resolve(REMOVED);
         retained = data.resolve(RETAINED);
-        unlock = locking.get();
+        lockMember();
+    }
+
+    private void lockMember() {
+        DataDir.open(data, null, lock).close();
     }
 
     @Override
@@ -140,10 +138,7 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
 
     @Override
     public synchronized <T> T withStore(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work) {
-        close();
-        T result = storage.open(work);
-        unlock = locking.get();
-        return result;
+        return storage.open(work);
     }
 
     @Override
@@ -191,8 +186,7 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
         } catch (IOException e) {
             throw failure("write to", e);
         }
-        close();
-        unlock = locking.get(); // installs the new files
+        lockMember(); // installs the new files
     }
 
     /** Records a forced recovery without the autopilot, if the directory has a readable record. */
@@ -262,13 +256,14 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
     @Override
     public synchronized void setAside(long id, boolean retain) {
         checkMovable();
-        close(); // Windows renames no folder with an open file
         try {
-            move(member, retain ? retained : removed, Long.toHexString(id));
+            lock.whileMoving(data, () -> {
+                move(member, retain ? retained : removed, Long.toHexString(id));
+                lockMember();
+            });
         } catch (IOException e) {
             throw failure("write to", e);
         }
-        unlock = locking.get();
     }
 
     @Override
@@ -291,18 +286,19 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
         try {
             RecordFile.write(copy.resolve(RECORD), record);
             RecoverFiles.copy(member, copy);
-            close();
-            if (holdsData()) {
-                move(member, retained, name);
-            } else {
-                DurableFiles.deleteTree(member);
-            }
-            DurableFiles.replace(copy, member);
+            lock.whileMoving(data, () -> {
+                if (holdsData()) {
+                    move(member, retained, name);
+                } else {
+                    DurableFiles.deleteTree(member);
+                }
+                DurableFiles.replace(copy, member);
+                lockMember();
+            });
             deleteIfEmpty(removed, retained);
         } catch (IOException e) {
             throw failure("write to", e);
         }
-        unlock = locking.get();
     }
 
     /** Moves a directory into a parent, and returns its new path. A name that is taken gets a suffix. */
@@ -380,11 +376,5 @@ public final class InstanceFolder implements InstanceStore, AutoCloseable {
 
     private AutopilotException failure(String action, IOException cause) {
         return new AutopilotException("cannot " + action + " data dir " + data + ": " + FailureText.of(cause));
-    }
-
-    @Override
-    public synchronized void close() {
-        unlock.run();
-        unlock = () -> {};
     }
 }

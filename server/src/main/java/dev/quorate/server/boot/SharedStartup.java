@@ -14,6 +14,7 @@ import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.datadir.DirectoryLock;
 import dev.quorate.server.datadir.InstanceDir;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.datadir.Volume;
@@ -48,6 +49,7 @@ final class SharedStartup implements LogStartup {
     private final LogDatabase database;
     private final StorageEngineProvider provider;
     private final InstanceDir folder;
+    private final DirectoryLock lock;
     private volatile List<Problem> obstacles = List.of(); // until the log is open
     private volatile long waitedNanos;
 
@@ -55,6 +57,7 @@ final class SharedStartup implements LogStartup {
         this.config = config;
         this.database = database;
         folder = new InstanceDir(config.storage().dataDir());
+        lock = adapters.passed(DirectoryLock.class).orElseThrow();
         provider = StorageEngines.named(config.storage().engine(), adapters);
     }
 
@@ -83,7 +86,7 @@ final class SharedStartup implements LogStartup {
         host.steps().completed("open database");
         boolean onDisk = provider.durable();
         if (onDisk) {
-            host.storage().own(folder).acquire();
+            folder.acquire(lock);
         }
         StorageEngine engine = host.storage()
                 .own(

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -46,7 +47,8 @@ import org.slf4j.Logger;
  * DATA/member/differences   differences from peers, verdicts, and the sender of the last snapshot, if any
  * DATA/member/had-log       empty; shows that a member has run with a log, wherever that is
  * DATA/member/split-brain   empty; the member does not start, see {@code LostDataGuard}
- * DATA/member/LOCK          locked while a process runs on it
+ * DATA/member/LOCK          locked while a process runs on it; each lock file then has an {@link OwnerRecord}
+ * DATA/moving.lock          locked while the autopilot moves {@code member}
  * DATA/restoring.tmp/       the member that a restore writes
  * </pre>
  */
@@ -66,7 +68,8 @@ public final class DataDir implements AutoCloseable {
     private final Path member;
     private final Path wal;
     private final Mode mode;
-    private final FileLocks locks = new FileLocks();
+    private final DirectoryLock locks;
+    private final boolean ownsLocks;
 
     private enum Mode {
         CREATE,
@@ -74,12 +77,14 @@ public final class DataDir implements AutoCloseable {
         READ
     }
 
-    private DataDir(Path data, @Nullable Path separateWal, Mode mode) {
+    private DataDir(Path data, @Nullable Path separateWal, Mode mode, @Nullable DirectoryLock borrowed) {
         this.data = data;
         this.member = mode == Mode.READ ? member(data) : data.resolve("member");
         Path inner = mode == Mode.READ ? RecoveredLog.wal(member) : member.resolve("wal");
         this.wal = separateWal == null ? inner : separateWal;
         this.mode = mode;
+        this.locks = borrowed == null ? new DirectoryLock() : borrowed;
+        this.ownsLocks = borrowed == null;
     }
 
     /**
@@ -90,12 +95,17 @@ public final class DataDir implements AutoCloseable {
      * @throws BootException if it is in use or not writable
      */
     public static DataDir open(Path data, @Nullable Path separateWal) {
-        return new DataDir(data, separateWal, Mode.CREATE).acquire();
+        return open(data, separateWal, null);
+    }
+
+    /** Like {@link #open(Path, Path)}. If there is a {@code holder}, it keeps the locks beyond {@link #close}. */
+    public static DataDir open(Path data, @Nullable Path separateWal, @Nullable DirectoryLock holder) {
+        return new DataDir(data, separateWal, Mode.CREATE, holder).acquire();
     }
 
     /** Locks a data directory like {@link #open}, for a command that changes the store. Creates no log directory. */
     public static DataDir openExisting(Path data, @Nullable Path separateWal) {
-        return new DataDir(data, separateWal, Mode.WRITE).acquire();
+        return new DataDir(data, separateWal, Mode.WRITE, null).acquire();
     }
 
     /**
@@ -105,16 +115,18 @@ public final class DataDir implements AutoCloseable {
      * @throws BootException if it is in use or not readable
      */
     public static DataDir openReadOnly(Path data, @Nullable Path separateWal) {
-        return new DataDir(data, separateWal, Mode.READ).acquire();
+        return new DataDir(data, separateWal, Mode.READ, null).acquire();
     }
 
     private DataDir acquire() {
         try {
+            locks.requireNoMove(data);
             if (mode != Mode.READ) {
                 MemberReplacement.resume(data);
                 DurableFiles.createPrivateDirectories(member);
             }
-            lock(locks, member.resolve(LOCK), "data dir " + data + " is in use by another process or member");
+            locks.lock(member.resolve(LOCK), mode == Mode.READ, inUse(data));
+            locks.requireNoMove(data); // one may have begun meanwhile
             if (mode == Mode.CREATE) {
                 DurableFiles.createPrivateDirectories(wal);
                 DurableFiles.createPrivateDirectories(snap());
@@ -137,6 +149,10 @@ public final class DataDir implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    static String inUse(Path data) {
+        return "data dir " + data + " is in use by another process or member";
     }
 
     /** Deletes the files of interrupted commands. The member does not depend on that. */
@@ -163,11 +179,13 @@ public final class DataDir implements AutoCloseable {
             return;
         }
         String problem = "the log in " + wal + " is in use by another process; each member needs a log of its own";
-        lock(locks, wal.resolve(LOG_LOCK), problem);
+        locks.lock(wal.resolve(LOG_LOCK), mode == Mode.READ, problem);
         Optional<Path> newest = newestLogFile(wal);
         if (newest.isPresent()) {
             try (FileLocks briefly = new FileLocks()) { // the log takes its own locks on its files
-                lock(briefly, newest.get(), problem);
+                if (!briefly.tryLock(newest.get(), mode == Mode.READ)) {
+                    throw DirectoryLock.refusal(newest.get(), problem, OptionalLong.empty());
+                }
             }
         }
     }
@@ -178,7 +196,8 @@ public final class DataDir implements AutoCloseable {
             throw new NoSuchFileException(wal.toString());
         }
         try (FileLocks briefly = new FileLocks()) {
-            if (!briefly.tryLock(wal.resolve(LOG_LOCK), true)) {
+            Path lock = wal.resolve(LOG_LOCK);
+            if (OwnerRecord.findOwner(lock, null).isPresent() || !briefly.tryLock(lock, true)) {
                 return true;
             }
             Optional<Path> newest = newestLogFile(wal);
@@ -194,13 +213,6 @@ public final class DataDir implements AutoCloseable {
             return files.filter(file -> file.toString().endsWith(".wal")).max(Comparator.naturalOrder());
         } catch (IOException e) {
             throw new BootException("cannot list " + wal + ": " + FailureText.of(e), e);
-        }
-    }
-
-    private void lock(FileLocks holder, Path file, String problem) throws IOException {
-        if (!holder.tryLock(file, mode == Mode.READ)) {
-            String holderHint = FileLocks.isLockedHere(file) ? ". This JVM holds the lock: close its member first" : "";
-            throw BootException.inUse(problem + " (" + file + " is locked)" + holderHint);
         }
     }
 
@@ -574,10 +586,8 @@ public final class DataDir implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
+        if (ownsLocks) {
             locks.close();
-        } catch (IOException e) {
-            throw new BootException("cannot release " + member + ": " + FailureText.of(e), e);
         }
     }
 }

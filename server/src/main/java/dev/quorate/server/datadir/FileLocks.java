@@ -69,7 +69,7 @@ public final class FileLocks implements AutoCloseable {
     }
 
     /** Returns a value that is equal for all paths of one file. */
-    private static Object identity(Path file) throws IOException {
+    static Object identity(Path file) throws IOException {
         Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
         return key == null ? file.toRealPath() : key;
     }

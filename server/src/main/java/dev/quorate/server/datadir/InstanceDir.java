@@ -19,11 +19,10 @@ import org.apiguardian.api.API;
  * </pre>
  */
 @API(status = API.Status.INTERNAL)
-public final class InstanceDir implements AutoCloseable {
+public final class InstanceDir {
     private final Path data;
     private final Path folder;
     private final Path lock;
-    private final FileLocks locks = new FileLocks();
 
     /** Refuses the data directory of a Raft member. Changes nothing. */
     public InstanceDir(Path data) {
@@ -37,8 +36,8 @@ public final class InstanceDir implements AutoCloseable {
         lock = folder.resolve("quorate-instance.lock");
     }
 
-    /** Locks the directory, and deletes what an earlier instance has left there. */
-    public void acquire() {
+    /** Locks the directory until the holder is closed, and deletes what an earlier instance has left there. */
+    public void acquire(DirectoryLock holder) {
         try {
             DurableFiles.createPrivateDirectories(folder);
             try (Stream<Path> files = Files.list(folder)) {
@@ -47,10 +46,7 @@ public final class InstanceDir implements AutoCloseable {
                             + " has files that no instance has written: move them away, or choose another data dir");
                 }
             }
-            if (!locks.tryLock(lock, false)) {
-                throw BootException.inUse("data dir " + data + " is in use by another instance (" + lock
-                        + " is locked): give each instance its own");
-            }
+            holder.lock(lock, false, "data dir " + data + " is in use by another instance: give each instance its own");
             DurableFiles.syncDirectory(folder); // no crash may leave a store without the lock file
             DurableFiles.deleteTree(scratch());
             DurableFiles.createPrivateDirectories(store());
@@ -65,10 +61,5 @@ public final class InstanceDir implements AutoCloseable {
 
     public Path store() {
         return scratch().resolve("store");
-    }
-
-    @Override
-    public void close() throws IOException {
-        locks.close();
     }
 }

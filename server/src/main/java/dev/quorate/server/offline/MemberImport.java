@@ -116,6 +116,7 @@ public final class MemberImport implements AutoCloseable {
      */
     public static MemberImport create(Path data, String storage, long index) {
         requirePossible(data, storage);
+        DataDir.openReadOnly(data, null).close(); // fails if the old member runs
         Ownership.ofMember(data, null).require();
         Path aside = DataDir.newMember(data);
         if (Files.exists(aside)) { // left by a process that was killed
@@ -294,6 +295,7 @@ public final class MemberImport implements AutoCloseable {
     private void commit() {
         made.close();
         Ownership.giveNewMember(data, aside, null);
+        DataDir.openReadOnly(data, null).close(); // it may have been started meanwhile
         DataDir.replaceMember(data);
     }
 

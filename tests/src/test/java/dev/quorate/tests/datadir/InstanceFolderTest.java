@@ -24,6 +24,7 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.server.autopilot.AutopilotException;
 import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.DirectoryLock;
 import dev.quorate.server.datadir.MemberCheck;
 import dev.quorate.server.datadir.RecoverFiles;
 import dev.quorate.server.datadir.RecoverRequests.Request;
@@ -55,7 +56,7 @@ class InstanceFolderTest {
     @TempDir
     Path root;
 
-    static InstanceFolder open(Path data) {
+    static InstanceFolder open(Path data, DirectoryLock lock) {
         InstanceFolder.Storage storage = new InstanceFolder.Storage() {
             @Override
             public boolean holdsLog() {
@@ -79,13 +80,12 @@ class InstanceFolderTest {
                 MemberCheck.verify(folder, StorageEngines::named, format);
             }
         };
-        return new InstanceFolder(
-                data, () -> DataDir.open(data, null)::close, storage, new RecoverFiles(data, () -> 0));
+        return new InstanceFolder(data, lock, storage, new RecoverFiles(data, () -> 0));
     }
 
     private static void with(Path data, Consumer<InstanceFolder> work) {
-        try (InstanceFolder folder = open(data)) {
-            work.accept(folder);
+        try (DirectoryLock lock = new DirectoryLock()) {
+            work.accept(open(data, lock));
         }
     }
 
@@ -150,7 +150,8 @@ class InstanceFolderTest {
     void verifiesEachRowWithoutAChange(String engine) throws IOException {
         createMember(engine, 2, wal -> {});
         Path copy = root.resolve("member.retained/a");
-        try (InstanceFolder folder = open(root)) {
+        try (DirectoryLock lock = new DirectoryLock()) {
+            InstanceFolder folder = open(root, lock);
             folder.verify(null);
             assertThat(folder.readEnd(null)).isEqualTo(new Position(3, 2));
             folder.setAside(10, true);
@@ -170,7 +171,8 @@ class InstanceFolderTest {
     @Test
     void findsADamagedOrShortLogAndALostStore() throws IOException {
         createMember("bbolt", 3, wal -> {});
-        try (InstanceFolder folder = open(root)) {
+        try (DirectoryLock lock = new DirectoryLock()) {
+            InstanceFolder folder = open(root, lock);
             assertThatThrownBy(() -> folder.verify(null)).hasMessageContaining("the store has applied entry 3");
             Files.delete(root.resolve("member/snap/db"));
             assertThatThrownBy(() -> folder.verify(null)).hasMessageContaining("has no store");
@@ -186,7 +188,8 @@ class InstanceFolderTest {
             wal.install(new Snapshot(new SnapshotMark(9, 4, ConfState.of(List.of(1L), List.of())), Bytes.EMPTY));
             wal.append(List.of(), new HardState(4, 0, 9));
         });
-        try (InstanceFolder folder = open(root)) {
+        try (DirectoryLock lock = new DirectoryLock()) {
+            InstanceFolder folder = open(root, lock);
             assertThat(folder.readEnd(null)).isEqualTo(new Position(4, 9));
             assertThatThrownBy(() -> folder.verify(null)).hasMessageContaining("0000000000000009.snap.db");
             Members.save(root.resolve("member/snap/0000000000000009.snap.db"), new Random(1));
@@ -281,7 +284,8 @@ class InstanceFolderTest {
         Path link = root.resolve(name);
         Path disk = Files.move(link, root.resolve("disk"));
         Files.createSymbolicLink(link, disk);
-        try (InstanceFolder folder = open(root)) {
+        try (DirectoryLock lock = new DirectoryLock()) {
+            InstanceFolder folder = open(root, lock);
             FileTree before = FileTree.read(root);
             for (Runnable step : List.<Runnable>of(
                     folder::checkMovable, () -> folder.setAside(1, true), () -> folder.bringBack(copy, record(7)))) {

@@ -18,6 +18,7 @@ import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.DirectoryLock;
 import dev.quorate.server.raft.RaftBootstrap;
 import dev.quorate.server.raft.SurvivorLog;
 import java.io.IOException;
@@ -57,10 +58,11 @@ class InterruptedRecoveryTest {
     }
 
     private SurvivorLog createOldLog() {
-        try (InstanceFolder folder = InstanceFolderTest.open(root);
-                Wal wal = Wal.create(
-                        WalOptions.of(root.resolve("member/wal"), root.resolve("member/snap"), Bytes.EMPTY), 1, OLD)) {
-            folder.write(record(OLD));
+        try (DirectoryLock lock = new DirectoryLock()) {
+            InstanceFolderTest.open(root, lock).write(record(OLD));
+        }
+        try (Wal wal = Wal.create(
+                WalOptions.of(root.resolve("member/wal"), root.resolve("member/snap"), Bytes.EMPTY), 1, OLD)) {
             wal.append(RaftBootstrap.of(List.of(member(1), member(2))).bootstrap(), new HardState(1, 0, 2));
             wal.append(List.of(UNCOMMITTED), new HardState(2, 2, 2));
         }
@@ -72,7 +74,8 @@ class InterruptedRecoveryTest {
     void leavesTheOldOrTheNewHistoryWithTheWholeLog() throws IOException {
         SurvivorLog old = createOldLog();
         Interruptions.Step recover = data -> {
-            try (InstanceFolder folder = InstanceFolderTest.open(data)) {
+            try (DirectoryLock lock = new DirectoryLock()) {
+                InstanceFolder folder = InstanceFolderTest.open(data, lock);
                 folder.replaceLog(record(NEW), old, old.wholeAlone(member(1).peerUrls()));
             }
         };
@@ -82,7 +85,8 @@ class InterruptedRecoveryTest {
             try (DataDir unchanged = DataDir.openReadOnly(data, null)) {
                 assertThat(Wal.read(unchanged.wal()).orElseThrow().entries()).contains(UNCOMMITTED);
             }
-            try (InstanceFolder folder = InstanceFolderTest.open(data)) {
+            try (DirectoryLock lock = new DirectoryLock()) {
+                InstanceFolder folder = InstanceFolderTest.open(data, lock);
                 long clusterId =
                         Instance.decode(Objects.requireNonNull(folder.read())).clusterId();
                 outcomes.add(clusterId);
@@ -105,7 +109,8 @@ class InterruptedRecoveryTest {
         Files.createDirectory(disk.resolve("lost+found"));
         SurvivorLog old = createOldLog();
 
-        try (InstanceFolder folder = InstanceFolderTest.open(root)) {
+        try (DirectoryLock lock = new DirectoryLock()) {
+            InstanceFolder folder = InstanceFolderTest.open(root, lock);
             folder.replaceLog(record(NEW), old, old.wholeAlone(member(1).peerUrls()));
         }
 
@@ -143,7 +148,8 @@ class InterruptedRecoveryTest {
 
     @Test
     void acceptsNoOtherRecordAfterAFlippedBit() throws IOException {
-        try (InstanceFolder folder = InstanceFolderTest.open(root)) {
+        try (DirectoryLock lock = new DirectoryLock()) {
+            InstanceFolder folder = InstanceFolderTest.open(root, lock);
             folder.write(record(OLD));
             Path file = root.resolve("member/autopilot");
             byte[] whole = Files.readAllBytes(file);

@@ -3,6 +3,7 @@ package dev.quorate.server.raft.start;
 
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageEngine;
@@ -27,7 +28,9 @@ import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.StorageConfig;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.DirectoryLock;
 import dev.quorate.server.datadir.MemberRows;
+import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.datadir.V2Data;
 import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.digest.ComparisonRecord;
@@ -82,10 +85,11 @@ record StoredMember(
             MemberConfig config,
             V2Data v2,
             Supplier<ClusterBootstrap> cluster,
-            StorageEngineProvider provider,
+            Adapters adapters,
             EngineContext context,
             boolean starts,
             OpenParts parts) {
+        StorageEngineProvider provider = StorageEngines.named(config.storage().engine(), adapters);
         Path directory = config.storage().dataDir();
         if (provider.durable()) {
             DataDir.resumeReplacement(directory);
@@ -94,8 +98,9 @@ record StoredMember(
             DataDir.checkEngine(directory, provider.name());
             boolean hadStore = DataDir.storedEngine(directory).isPresent();
             ClusterBootstrap bootstrap = DataDir.holdsLog(config.storage()) ? null : cluster.get();
+            DirectoryLock lock = adapters.passed(DirectoryLock.class).orElse(null);
             DataDir dataDir =
-                    parts.own(DataDir.open(directory, config.storage().walDir().orElse(null)));
+                    parts.own(DataDir.open(directory, config.storage().walDir().orElse(null), lock));
             Path folder = dataDir.store(provider.name());
             long keptBytes = logLimits(config, context.memory()).catchUpBytesMax();
             WalContent content;
