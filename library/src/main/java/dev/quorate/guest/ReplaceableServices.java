@@ -3,12 +3,19 @@ package dev.quorate.guest;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Health;
 import dev.quorate.api.inbound.Services;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Services that outlive their member. Each call goes to the member that is attached at that time, and ends when that is
@@ -19,8 +26,22 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public final class ReplaceableServices {
-    private volatile GuestServices current = refusing(EtcdError.STOPPED.exception());
-    private final Services services = (Services) forward(Services.class, () -> current.services());
+    private final CompletableFuture<String> newProcess = new CompletableFuture<>();
+    private volatile Target current = refusing(EtcdError.STOPPED.exception());
+    private volatile @Nullable Target former; // until all of its calls have ended
+    private final Services services = (Services) forward(Services.class, () -> current.guest.services());
+
+    /** A member with its ports, which are kept so that a call creates no proxy. */
+    private record Target(GuestServices guest, Map<Method, Object> ports) {
+        Target(GuestServices guest) {
+            this(guest, new ConcurrentHashMap<>());
+        }
+
+        Object port(Method getter) {
+            Object port = ports.get(getter);
+            return port != null ? port : ports.computeIfAbsent(getter, key -> invoke(key, guest.services(), null));
+        }
+    }
 
     /** Creates services without a member. */
     public ReplaceableServices() {}
@@ -31,31 +52,38 @@ public final class ReplaceableServices {
 
     /** Sends later calls to a member. The former one must have been detached. */
     public void attach(Services member) {
-        current = new GuestServices(member);
+        current = new Target(new GuestServices(member));
     }
 
     /** Refuses new calls, but lets the member answer those in flight; see {@link GuestServices#drain}. */
     public void drain() {
-        current.drain();
+        current.guest.drain();
     }
 
     /**
      * Ends the calls and streams in flight, and drops the reference to the member. Call this method or {@link #drain}
-     * before the member closes.
+     * before the member closes. It may be repeated after an {@link OutOfMemoryError}.
      *
      * @param cause an {@code UNAVAILABLE} error. Later calls fail with it too, but with a certain outcome
      * @param reason explains that to the later calls; may be empty
      */
     public void detach(EtcdException cause, String reason) {
-        GuestServices former = current;
+        Target ending = Objects.requireNonNullElse(former, current);
+        former = ending;
         current = refusing(cause.refused(reason));
-        former.stop(cause);
+        ending.guest.stop(cause);
+        former = null;
     }
 
-    private static GuestServices refusing(EtcdException cause) {
+    /** Calls the listeners of {@link Health#whenNewProcessIsNeeded}. */
+    public void requestNewProcess(String reason) {
+        newProcess.complete(reason);
+    }
+
+    private static Target refusing(EtcdException cause) {
         GuestServices stopped = new GuestServices((Services) absent(Services.class, cause));
         stopped.stop(cause);
-        return stopped;
+        return new Target(stopped);
     }
 
     /** Returns a port without a member. A stopped {@link GuestServices} still opens, polls and closes watch streams. */
@@ -71,20 +99,30 @@ public final class ReplaceableServices {
     }
 
     /** Returns a port that looks up its target for each call, so that callers may keep it. */
-    @SuppressWarnings("ReferenceEquality") // implements equals
-    private static Object forward(Class<?> port, Supplier<Object> target) {
+    @SuppressWarnings({"ReferenceEquality", "unchecked"}) // implements equals; the type of the listener
+    private Object forward(Class<?> port, Supplier<Object> target) {
+        Map<Method, Object> ports = new ConcurrentHashMap<>();
         return proxy(port, (self, method, arguments) -> switch (method.getName()) {
             case "equals" -> self == arguments[0];
             case "hashCode" -> System.identityHashCode(self);
             case "toString" -> port.getSimpleName();
-            default ->
-                port == Services.class && GuestServices.isPort(method.getReturnType())
-                        ? forward(method.getReturnType(), () -> invoke(method, target.get(), arguments))
-                        : invoke(method, target.get(), arguments);
+            case "whenNewProcessIsNeeded" -> newProcess.thenAccept((Consumer<String>) arguments[0]);
+            default -> {
+                Class<?> type = method.getReturnType();
+                Object known = port == Services.class ? ports.get(method) : null;
+                if (known != null) {
+                    yield known;
+                } else if (port != Services.class || !GuestServices.isPort(type)) {
+                    yield invoke(method, target.get(), arguments);
+                }
+                yield self == services && arguments == null
+                        ? ports.computeIfAbsent(method, getter -> forward(type, () -> current.port(getter)))
+                        : forward(type, () -> invoke(method, target.get(), arguments));
+            }
         });
     }
 
-    private static Object invoke(Method method, Object target, Object[] arguments) {
+    private static Object invoke(Method method, Object target, Object @Nullable [] arguments) {
         try {
             return method.invoke(target, arguments);
         } catch (ReflectiveOperationException e) {

@@ -14,6 +14,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.context.ApplicationEventPublisher;
 
 /** Checks a store with a linearizable read, which needs a leader and a majority. */
 final class HealthProbe {
@@ -44,6 +47,17 @@ final class HealthProbe {
             return problems.isEmpty() ? Map.of() : Map.of("problems", problems);
         } catch (EtcdException | IllegalStateException | UnsupportedOperationException e) {
             return Map.of(); // the store is remote, or has stopped, which the read reports
+        }
+    }
+
+    /** Breaks the liveness state when an embedded store has stopped for a cause that a new process may overcome. */
+    static void reportLiveness(Quorate store, ApplicationEventPublisher events) {
+        try {
+            store.services()
+                    .health()
+                    .whenNewProcessIsNeeded(reason -> AvailabilityChangeEvent.publish(events, reason, LivenessState.BROKEN));
+        } catch (EtcdException | IllegalStateException | UnsupportedOperationException ignored) {
+            // The store is remote or closed.
         }
     }
 

@@ -6,18 +6,22 @@ import dev.quorate.Quorate;
 import dev.quorate.Subscription;
 import java.time.Duration;
 import org.apiguardian.api.API;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Adds a health indicator and a lock registry to the bean {@link Quorate}, also to one of the application. */
+/** Adds health reports and a lock registry to the bean {@link Quorate}, also to one of the application. */
 @API(status = API.Status.INTERNAL)
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
 @ConditionalOnSingleCandidate(Quorate.class)
@@ -33,6 +37,17 @@ public final class QuorateServicesAutoConfiguration {
     @Bean
     static LazyInitializationExcludeFilter quorateEagerSubscriptions() {
         return LazyInitializationExcludeFilter.forBeanTypes(Subscription.class);
+    }
+
+    /** Waits until the application is ready, because Spring Boot sets the liveness to {@code CORRECT} before that. */
+    @Bean
+    ApplicationListener<ApplicationReadyEvent> quorateLiveness(
+            ObjectProvider<Quorate> store, ApplicationContext context) {
+        return ready -> {
+            if (context.equals(ready.getApplicationContext())) {
+                HealthProbe.reportLiveness(store.getObject(), context);
+            }
+        };
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -115,6 +115,13 @@ public interface Health {
      */
     String storageVersion();
 
+    /**
+     * Registers a listener for a final stop of an embedded store that a new process may overcome. It receives the
+     * reason, at once if the store has stopped already.
+     */
+    @API(status = API.Status.INTERNAL)
+    default void whenNewProcessIsNeeded(Consumer<String> listener) {}
+
     /** Returns why this instance cannot use its database; empty if it can, or has none. */
     @API(status = API.Status.INTERNAL)
     default Optional<String> databaseFault() {

@@ -108,7 +108,28 @@ public final class PostgresDatabase implements LogDatabase {
     }
 
     SharedLog connect(int timeoutMillis) {
-        return new PostgresLog(connector, new Schema(schema), notifies, timeoutMillis);
+        return connect(timeoutMillis, new KnownStore());
+    }
+
+    private SharedLog connect(int timeoutMillis, KnownStore known) {
+        return new PostgresLog(connector, new Schema(schema), notifies, timeoutMillis, known);
+    }
+
+    @Override
+    @API(status = API.Status.INTERNAL)
+    public LogDatabase pinned() {
+        KnownStore known = new KnownStore();
+        return new LogDatabase() {
+            @Override
+            public SharedLog connect() {
+                return PostgresDatabase.this.connect(TIMEOUT_MILLIS, known);
+            }
+
+            @Override
+            public String toString() {
+                return PostgresDatabase.this.toString();
+            }
+        };
     }
 
     @Override

@@ -29,6 +29,7 @@ final class PostgresLog implements SharedLog {
             1, body -> Lane.thread("timer", body), new ThreadPoolExecutor.DiscardPolicy());
     private final AtomicInteger client = new AtomicInteger(new SecureRandom().nextInt());
     private final Schema schema;
+    private final KnownStore knownStore;
     private final Tables tables;
     private final Primaries primaries;
     private final boolean notifies;
@@ -46,12 +47,13 @@ final class PostgresLog implements SharedLog {
         T run(Session session, Layout assumed) throws SQLException;
     }
 
-    PostgresLog(Connector connector, Schema schema, boolean notifies, int timeoutMillis) {
+    PostgresLog(Connector connector, Schema schema, boolean notifies, int timeoutMillis, KnownStore knownStore) {
+        this.knownStore = knownStore;
         this.schema = schema;
         this.notifies = notifies;
         this.timeoutMillis = timeoutMillis;
         tables = new Tables(schema);
-        primaries = new Primaries(connector, schema, tables);
+        primaries = new Primaries(connector, schema, tables, knownStore.floors);
         appends = new Lane("append", primaries, timeoutMillis);
         reads = new Lane("read", primaries, timeoutMillis);
         chores = new Lane("chores", primaries, timeoutMillis);
@@ -139,11 +141,21 @@ final class PostgresLog implements SharedLog {
     @Override
     public CompletableFuture<Long> open() {
         String sql = schema.qualify("SELECT id FROM " + Tables.STATE);
+        long former = knownStore.id;
         Lane.Work<Long> opening = session -> {
-            schema.prepare(session);
-            return tables.call(session, id -> false, layout -> session.query(sql, row -> row.getLong(1)));
+            schema.prepare(session, former == 0);
+            long found = tables.call(session, id -> false, layout -> session.query(sql, row -> row.getLong(1)));
+            if (former != 0 && found != former) {
+                throw KnownStore.lost("the schema holds another store: " + Long.toHexString(found) + " instead of "
+                        + Long.toHexString(former));
+            }
+            return found;
         };
-        return submit(chores, opening).thenApply(id -> {
+        return submit(chores, opening).handle((id, failure) -> {
+            if (failure != null) {
+                throw former == 0 ? Failures.of(failure) : KnownStore.duringRestart(Failures.of(failure));
+            }
+            knownStore.id = id;
             storeId = id;
             hints = notifies ? new Hints(id, chores, listener, timer, timeoutMillis / 2) : null;
             return id;

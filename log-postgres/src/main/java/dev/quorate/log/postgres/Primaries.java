@@ -8,7 +8,6 @@ import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
@@ -40,12 +39,13 @@ final class Primaries implements Connector {
     private final Schema schema;
     private final Tables tables;
     private final AtomicInteger turn = new AtomicInteger();
-    private final Map<Long, Long> floors = new ConcurrentHashMap<>(); // the least timeline, by system identifier
+    private final Map<Long, Long> floors; // the least timeline, by system identifier
     private volatile Timeline last = new Timeline("", 0, 0);
     private volatile boolean compared;
     private volatile boolean written;
 
-    Primaries(Connector connector, Schema schema, Tables tables) {
+    Primaries(Connector connector, Schema schema, Tables tables, Map<Long, Long> floors) {
+        this.floors = floors;
         rotations = connector.rotations();
         this.schema = schema;
         this.tables = tables;

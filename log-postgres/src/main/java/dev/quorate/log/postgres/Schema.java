@@ -53,9 +53,12 @@ final class Schema {
                 + script("upgrade-2.sql") + "END IF; END $new$";
     }
 
-    /** Checks the server and the privileges, and creates the store if no part of it exists. */
-    void prepare(Session session) throws SQLException {
+    /** Checks the server and the privileges. If no part of the store exists, creates it or fails. */
+    void prepare(Session session, boolean creates) throws SQLException {
         if (!exists(session)) {
+            if (!creates) {
+                throw KnownStore.lost("the schema " + quoted + " no longer holds a store");
+            }
             try {
                 session.execute(qualify(creation()));
             } catch (SQLException e) {

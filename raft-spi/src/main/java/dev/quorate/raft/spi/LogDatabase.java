@@ -15,6 +15,16 @@ public interface LogDatabase {
     @API(status = API.Status.INTERNAL)
     SharedLog connect();
 
+    /**
+     * Returns this database for the successive clients of one instance. They share what they know of its timelines.
+     * Once one has opened a store, the others create none: they reject an empty schema and another store, and nothing
+     * else.
+     */
+    @API(status = API.Status.INTERNAL)
+    default LogDatabase pinned() {
+        return this;
+    }
+
     /** Finds the database of a URL. Loaded as a service. */
     @API(status = API.Status.INTERNAL)
     interface Provider {

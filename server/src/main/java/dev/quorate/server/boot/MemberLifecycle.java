@@ -101,7 +101,7 @@ final class MemberLifecycle implements FaultHandler {
 
     @Override
     public void fail(Throwable thrown) {
-        Throwable cause = explained(thrown);
+        Throwable cause = thrown;
         if (parts.isClosed()) {
             LOG.atWarn().setCause(cause).log("a task failed while the member was closed");
             return;
@@ -110,6 +110,7 @@ final class MemberLifecycle implements FaultHandler {
             return; // a consequence of the first failure
         }
         try {
+            cause = explained(cause);
             cause = judged(cause);
             if (cause instanceof MemberRemovedException
                     && features.stream().anyMatch(feature -> feature.cluster().isPresent())) {
@@ -140,8 +141,12 @@ final class MemberLifecycle implements FaultHandler {
     }
 
     void close() {
-        parts.runIfOpen(() -> parts.own(front)); // the last part is closed first
-        parts.close();
+        try {
+            parts.runIfOpen(() -> parts.own(front)); // the last part is closed first
+        } finally {
+            parts.close();
+            front.close();
+        }
         ready.completeExceptionally(new BootException("the member was closed before it was ready"));
     }
 }

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
 
@@ -196,6 +197,7 @@ public final class RunningMember implements AutoCloseable {
                 } finally {
                     running.close();
                 }
+                running.closeFailures().stream().filter(Predicate.not(cause::equals)).forEach(cause::addSuppressed);
             }
         } while (cause instanceof RestartException); // the autopilot has marked the data as corrupt
         if (cause instanceof StorageException
@@ -279,6 +281,30 @@ public final class RunningMember implements AutoCloseable {
         }
     }
 
+    /** Returns what the parts of the member have thrown while they closed. */
+    @API(status = API.Status.INTERNAL)
+    public List<Throwable> closeFailures() {
+        return lifecycle.parts().closeFailures();
+    }
+
+    /** The revision that a member has reached. */
+    @API(status = API.Status.INTERNAL)
+    public record Progress(long clusterId, long memberId, long revision) {
+        public boolean isOfSameMember(Progress other) {
+            return clusterId == other.clusterId && memberId == other.memberId;
+        }
+    }
+
+    /** Returns the progress of a member that was launched, also after it has closed. */
+    @API(status = API.Status.INTERNAL)
+    public Progress progress() {
+        Member member = Objects.requireNonNull(lifecycle.member());
+        return new Progress(
+                member.settings().clusterId(),
+                member.settings().memberId(),
+                member.state().store().revision());
+    }
+
     /** Lets TTLs pass although this member restarts with its application, and returns this member. */
     @API(status = API.Status.INTERNAL)
     public RunningMember saveLeasesByDefault() {
@@ -290,18 +316,25 @@ public final class RunningMember implements AutoCloseable {
 
     private void closeParts() {
         synchronized (closing) {
-            Member running = lifecycle.member();
-            if (running != null) {
-                // The timer that ends a transfer may itself have failed.
-                running.handOver()
-                        .completeOnTimeout(null, 3 * electionMillis, TimeUnit.MILLISECONDS)
-                        .join();
+            try {
+                leave();
+            } finally {
+                lifecycle.close();
             }
-            startup.clients().drain();
-            if (running != null && lifecycle.isServing()) {
-                drain(running);
-            }
-            lifecycle.close();
+        }
+    }
+
+    private void leave() {
+        Member running = lifecycle.member();
+        if (running != null) {
+            // The timer that ends a transfer may itself have failed.
+            running.handOver()
+                    .completeOnTimeout(null, 3 * electionMillis, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        startup.clients().drain();
+        if (running != null && lifecycle.isServing()) {
+            drain(running);
         }
     }
 

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
 
@@ -33,21 +32,15 @@ final class MemberStart {
 
     private final StartWaits waits = new StartWaits();
     private final CompletableFuture<RunningMember> launched;
-    private final BooleanSupplier shuttingDown;
 
     MemberStart(Function<StartWaits, RunningMember> launch) {
-        this(launch, MemberStart::isJvmShuttingDown);
-    }
-
-    MemberStart(Function<StartWaits, RunningMember> launch, BooleanSupplier shuttingDown) {
-        this.shuttingDown = shuttingDown;
         LOG.atInfo().addKeyValue("quorate-version", BuildVersion.TEXT).log("starting an embedded member");
         launched =
                 CompletableFuture.supplyAsync(() -> launch.apply(waits), task -> runOnNewThread("quorate-start", task));
     }
 
     /** Unlike a shutdown hook, this also detects a shutdown that began before the startup. */
-    static boolean isJvmShuttingDown() {
+    private static boolean isJvmShuttingDown() {
         try {
             Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
             return false;
@@ -118,7 +111,7 @@ final class MemberStart {
                 }
             }
             if ((launched.isDone() || waits.isWaiting()) && ++waited >= LONG_WAIT_SECONDS) {
-                if (shuttingDown.getAsBoolean()) {
+                if (isJvmShuttingDown()) {
                     String text = "the JVM is shutting down, so the member no longer waits for " + awaited();
                     abandon();
                     throw new BootException(text);

@@ -7,165 +7,298 @@ import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.guest.ReplaceableServices;
 import dev.quorate.log.Logs;
-import dev.quorate.server.app.MemberRemovedException;
-import dev.quorate.server.app.RestartException;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.runtime.StartWaits;
 import dev.quorate.spi.Store;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The store of a URL with the autopilot. It restarts its member when the autopilot needs that, as a supervisor does for
- * a server. Meanwhile calls fail as unavailable. Thread-safe.
+ * The durable store of a URL. It restarts its member as a supervisor does for a server, if the {@link Recovery} from a
+ * failure permits that. Meanwhile calls fail as unavailable. Thread-safe.
+ *
+ * <p>One thread closes and launches the members. It exists from the start, because a JVM without memory cannot create
+ * one. It repeats each step that runs out of memory.
  */
 final class RestartingStore {
     private static final Logger LOG = Logs.of(RestartingStore.class);
+    private static final long BACKOFF_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long BACKOFF_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+    /** A member that has run this long resets the backoff. */
+    private static final long STABLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final Function<StartWaits, RunningMember> launch;
+    private static final long HEAP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int HEAP_PAUSES_MAX = 60;
+    private static final int HEAP_PROBE_BYTES = 4 << 20;
+
+    private final MemberSeries series;
     private final LongSupplier nanos;
+    private final Thread thread = new Thread(this::supervise, "quorate-restart");
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private final StartWaits waits = new StartWaits();
     private final ReplaceableServices services = new ReplaceableServices(); // attached and detached under this lock
     private volatile Supplier<Store.Retention> retentions = RestartingStore::noRetention;
     private volatile Supplier<String> outage = () -> "";
-    private @Nullable MemberStart start; // the latest; guarded by this, like the next field
-    private boolean closed;
+    private volatile boolean closed;
+    private volatile @Nullable Throwable failure; // of the latest member or launch
 
-    private RestartingStore(Function<StartWaits, RunningMember> launch, LongSupplier nanos) {
-        this.launch = launch;
+    // Confined to the thread, once that has started.
+    private @Nullable RunningMember member;
+    private List<Throwable> closeFailures = List.of(); // of the latest member
+    private boolean attached;
+    private long attachedNanos;
+    private long backoffNanos = BACKOFF_NANOS_MIN;
+    private String reported = "";
+
+    @SuppressWarnings("UnusedVariable") // keeps the compiler from dropping the allocation
+    private volatile byte @Nullable [] probe;
+
+    private RestartingStore(MemberSeries series, LongSupplier nanos) {
+        this.series = series;
         this.nanos = nanos;
+        thread.setDaemon(true);
     }
 
     private static Store.Retention noRetention() {
         return new Store.Retention() {};
     }
 
-    /** Returns whether a member has stopped only so that its next start, with the same configuration, can go on. */
-    static boolean needsRestart(@Nullable Throwable failure) {
-        return failure instanceof MemberRemovedException || RestartException.isIn(failure);
-    }
-
-    /** Starts the first member, and waits until it is ready. */
-    static Store open(Function<StartWaits, RunningMember> launch, Duration limit, LongSupplier nanos) {
-        RestartingStore store = new RestartingStore(launch, nanos);
-        store.startMember(limit, MemberStart::isJvmShuttingDown);
+    /** Starts the first member, and waits until it is ready. The store owns the series, also after a failure. */
+    static Store open(MemberSeries series, Duration limit, LongSupplier nanos) {
+        RestartingStore store = new RestartingStore(series, nanos);
+        try {
+            store.attach(store.own(store.startFirst(limit)));
+            // A class whose initialization runs out of memory stays unusable, so these are initialized now.
+            var unused = Recovery.after(new BootException(""), List.of(), false);
+            store.thread.start();
+        } catch (RuntimeException | Error e) {
+            store.release();
+            throw e;
+        }
         return new Store(
                 store.services.services(), false, store::close, () -> store.outage.get(), () -> store.retentions.get());
     }
 
-    /** Waits until a member is ready. Returns false if the store was closed instead. */
-    private boolean startMember(Duration limit, BooleanSupplier shuttingDown) {
+    private RunningMember startFirst(Duration limit) {
         long begin = nanos.getAsLong();
-        Duration left = limit;
-        for (MemberStart next = nextStart(shuttingDown); next != null; next = nextStart(shuttingDown)) {
+        for (Duration left = limit; ; left = limit.minusNanos(nanos.getAsLong() - begin)) {
             try {
-                return attach(next.awaitReady(left));
+                return new MemberStart(series::launch).awaitReady(left);
             } catch (BootException e) {
-                if (!needsRestart(e.getCause())) {
+                if (!Recovery.isRejoin(e.getCause(), series.hasAutopilot())) {
                     throw e;
                 }
-                left = limit.minusNanos(nanos.getAsLong() - begin);
             }
         }
-        return false;
     }
 
-    private synchronized @Nullable MemberStart nextStart(BooleanSupplier shuttingDown) {
-        if (closed) {
-            return null;
-        }
-        MemberStart next = new MemberStart(launch, shuttingDown);
-        start = next;
-        outage = () -> "the restart of the embedded member waits for " + next.awaited();
-        return next;
+    private RunningMember own(RunningMember launched) {
+        member = launched;
+        var unused = launched.failure().thenAccept(cause -> {
+            failure = cause;
+            LockSupport.unpark(thread);
+        });
+        return launched;
     }
 
-    private synchronized boolean attach(RunningMember member) {
-        if (closed) {
-            return false;
+    private synchronized void attach(RunningMember ready) {
+        if (!closed) {
+            series.admit(ready);
+            Store store = EmbeddedProvider.storeOf(ready, ready::close);
+            retentions = store.retentions();
+            outage = store.outage();
+            services.attach(store.services());
+            attached = true;
+            attachedNanos = nanos.getAsLong();
         }
-        Store store = EmbeddedProvider.storeOf(member, member::close);
-        retentions = store.retentions();
-        outage = store.outage();
-        services.attach(store.services());
-        // A thread of the member reports the failure, and closing waits for these threads.
-        member.failure().thenAccept(cause -> MemberStart.runOnNewThread("quorate-restart", () -> onFailure(cause)));
-        return true;
     }
 
-    private void onFailure(Throwable cause) {
-        if (!needsRestart(cause)) {
-            fail("the embedded member has failed", cause);
-            return;
-        }
-        String text = "the embedded member is restarting: " + FailureText.of(cause);
-        LOG.warn(text);
+    private void supervise() {
         try {
-            stopMember(new EtcdException(StatusCode.UNAVAILABLE, text), "", false);
-            if (startMember(MemberStart.UNLIMITED, () -> false)) { // only closing the store ends a restart
+            while (!closed) {
+                try {
+                    Throwable cause = failure;
+                    if (cause == null) {
+                        park(Long.MAX_VALUE);
+                    } else {
+                        recover(cause);
+                    }
+                } catch (OutOfMemoryError e) {
+                    pause(HEAP_PAUSE_NANOS);
+                }
+            }
+        } catch (RuntimeException | Error e) {
+            stop(e, Recovery.NEW_PROCESS);
+        } finally {
+            try {
+                release();
+            } finally {
+                ended.complete(true);
+            }
+        }
+    }
+
+    private void recover(Throwable cause) {
+        awaitHeap();
+        Recovery recovery = Recovery.after(cause, List.of(), series.hasAutopilot());
+        if (recovery == Recovery.REJOIN || recovery == Recovery.RESTART) {
+            String text = "the embedded member is restarting: "
+                    + (recovery == Recovery.REJOIN ? FailureText.of(cause) : FailureText.withRemedy(cause));
+            detach(new EtcdException(StatusCode.UNAVAILABLE, text), "");
+            if (!text.equals(reported)) {
+                LOG.warn(text);
+                reported = text;
+            }
+            closeMember();
+            recovery = Recovery.after(cause, closeFailures, series.hasAutopilot());
+        }
+        if (recovery == Recovery.RESTART) {
+            pause(backoffNanos);
+            backoffNanos = Math.min(2 * backoffNanos, BACKOFF_NANOS_MAX);
+            awaitHeap();
+        } else if (recovery != Recovery.REJOIN) {
+            stop(cause, recovery);
+        }
+        if (!closed) {
+            restart();
+        }
+    }
+
+    private void restart() {
+        failure = null;
+        try {
+            waits.setAwaited("");
+            outage = () -> waits.awaited().isEmpty() ? "" : "the restart waits for " + waits.awaited();
+            RunningMember launched = own(series.launch(waits));
+            if (waits.awaited().isEmpty()) {
+                waits.setAwaited("a majority of the members");
+            }
+            CompletableFuture<Void> ready = launched.ready();
+            var unused = ready.whenComplete((nothing, cause) -> LockSupport.unpark(thread));
+            while (!ready.isDone() && failure == null && !closed) {
+                park(Long.MAX_VALUE);
+            }
+            if (failure == null && !closed) {
+                ready.join();
+                attach(launched);
+                reported = "";
                 LOG.info("the embedded member has restarted");
             }
         } catch (RuntimeException | Error e) {
-            fail("the embedded member could not restart", e);
+            if (failure == null) {
+                failure = e;
+            }
         }
     }
 
-    private void fail(String event, Throwable cause) {
-        String reason = event + ": " + FailureText.withRemedy(cause)
+    /** Ends the store for good. */
+    private void stop(Throwable cause, Recovery recovery) {
+        String reason = "the embedded member " + (reported.isEmpty() ? "has failed: " : "could not restart: ")
+                + FailureText.withRemedy(cause)
                 + "; remove the cause, and then restart the application or open the store again";
-        if (stopMember(EtcdError.STOPPED.exception(), reason, true)) {
+        if (detach(EtcdError.STOPPED.exception(), reason)) {
             LOG.error(reason);
+            closed = true;
+            release();
+            if (recovery == Recovery.NEW_PROCESS) {
+                services.requestNewProcess(reason);
+            }
         }
     }
 
-    private void close() {
-        MemberStart latest;
-        synchronized (this) {
-            latest = start;
-            if (!closed) {
-                closed = true;
-                outage = () -> "";
-                retentions = RestartingStore::noRetention;
-                services.drain();
-            }
+    /** Ends all calls. Returns false if the store was closed before. */
+    private synchronized boolean detach(EtcdException error, String reason) {
+        if (closed) {
+            return false;
         }
-        try {
-            if (latest != null) {
-                latest.abandon();
-            }
-        } finally {
-            synchronized (this) {
-                services.detach(EtcdError.STOPPED.exception(), outage.get());
-            }
+        outage = () -> reason;
+        retentions = RestartingStore::noRetention;
+        services.detach(error, reason);
+        return true;
+    }
+
+    private void closeMember() {
+        RunningMember former = member;
+        if (former == null) {
+            return;
+        }
+        former.close();
+        if (attached) {
+            series.retire(former);
+            backoffNanos = nanos.getAsLong() - attachedNanos >= STABLE_NANOS ? BACKOFF_NANOS_MIN : backoffNanos;
+            attached = false;
+        }
+        closeFailures = former.closeFailures();
+        member = null;
+    }
+
+    private void release() {
+        try (series) {
+            closeMember();
         }
     }
 
     /**
-     * Ends all calls, and waits until the member is closed, whether it runs or still starts.
-     *
-     * @return false if the store was closed before
+     * Closing or starting a member in a full heap would leave parts half done. The wait has a limit, since the member
+     * itself may hold the memory.
      */
-    private boolean stopMember(EtcdException error, String reason, boolean closes) {
-        boolean open;
-        MemberStart latest;
-        synchronized (this) {
-            open = !closed;
-            closed |= closes;
-            latest = start;
-            if (open) {
-                outage = () -> reason;
-                retentions = RestartingStore::noRetention;
-                services.detach(error, reason);
+    private void awaitHeap() {
+        for (int pauses = 0; pauses < HEAP_PAUSES_MAX && !closed; pauses++) {
+            try {
+                probe = new byte[HEAP_PROBE_BYTES];
+                probe = null;
+                return;
+            } catch (OutOfMemoryError e) {
+                pause(HEAP_PAUSE_NANOS);
             }
         }
-        if (latest != null) {
-            latest.abandon();
+    }
+
+    private void pause(long pauseNanos) {
+        long end = nanos.getAsLong() + pauseNanos;
+        for (long left = pauseNanos; left > 0 && !closed; left = end - nanos.getAsLong()) {
+            park(left);
         }
-        return open;
+    }
+
+    /** Allocates nothing. It drops an interrupt, which would close the files of the next member. */
+    private static void park(long limitNanos) {
+        LockSupport.parkNanos(limitNanos);
+        Thread.interrupted();
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void close() {
+        boolean open;
+        synchronized (this) {
+            open = !closed;
+            closed = true;
+            if (open) {
+                outage = () -> "";
+                retentions = RestartingStore::noRetention;
+            }
+        }
+        try {
+            if (open) {
+                services.drain();
+            }
+        } finally {
+            waits.abandon();
+            LockSupport.unpark(thread);
+        }
+        if (Thread.currentThread() != thread) {
+            ended.join();
+        }
+        if (open) {
+            services.detach(EtcdError.STOPPED.exception(), "");
+        }
     }
 }

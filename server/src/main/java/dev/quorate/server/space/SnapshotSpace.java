@@ -63,7 +63,7 @@ final class SnapshotSpace implements ReceivedSnapshots.SpaceCheck {
         long free = volume.freeBytes().getAsLong();
         rejectedCopyBytes = copyBytes;
         rejectedBytes = snapshotBytes;
-        IOException rejection = new IOException("the snapshot of the leader does not fit on the disk: its "
+        IOException rejection = new DiskFullException("the snapshot of the leader does not fit on the disk: its "
                 + snapshotBytes + (copyBytes == 0 ? " bytes and a margin" : " bytes and their copy in the store")
                 + " need "
                 + needed + " bytes, and " + free

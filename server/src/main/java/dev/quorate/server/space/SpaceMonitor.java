@@ -234,7 +234,7 @@ final class SpaceMonitor {
         } else if (current.isDone() && now - exhaustedNanos >= LEARNER_GRACE_NANOS) {
             String text = "this learner has run out of space, and the cluster continues without it: " + usage.describe()
                     + "; " + usage.remedy() + ", then restart it";
-            environment.faults().fail(new StorageException(text, null));
+            environment.faults().fail(new StorageException(text, new DiskFullException(text)));
         }
     }
 

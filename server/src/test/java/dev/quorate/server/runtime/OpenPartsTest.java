@@ -27,4 +27,26 @@ class OpenPartsTest {
 
         assertThat(events).containsExactly("task", "closed");
     }
+
+    @Test
+    void closesEachPartAfterAnErrorAndRetriesAfterALackOfMemory() {
+        List<String> events = new CopyOnWriteArrayList<>();
+        Error broken = new LinkageError("broken");
+        OpenParts parts = new OpenParts(IllegalStateException::new);
+        parts.own(() -> events.add("first"));
+        parts.own(new OpenParts(IllegalStateException::new)).own(() -> {
+            throw broken;
+        });
+        parts.own(() -> {
+            events.add("last");
+            if (events.size() == 1) {
+                throw new OutOfMemoryError();
+            }
+        });
+
+        parts.close();
+
+        assertThat(events).containsExactly("last", "last", "first");
+        assertThat(parts.closeFailures()).containsExactly(broken);
+    }
 }

@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.embed;
+
+import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.raft.spi.LogDatabase;
+import dev.quorate.server.autopilot.InstanceFolder;
+import dev.quorate.server.boot.BootException;
+import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.DirectoryLock;
+import dev.quorate.server.runtime.StartWaits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Launches the members of one store, each after the former has closed. They share the directory's lock and what is
+ * known of the database. Once a member has served, each later one continues its data or fails. Not thread-safe.
+ */
+final class MemberSeries implements AutoCloseable {
+    /** Launches one member. */
+    interface Launcher {
+        RunningMember launch(MemberConfig config, Adapters adapters, StartWaits waits);
+    }
+
+    private final DirectoryLock lock = new DirectoryLock();
+    private final Launcher launcher;
+    private final Adapters adapters;
+    private final boolean inDatabase;
+    private MemberConfig config;
+    private @Nullable Object directory; // its file key, once a member has served from it
+    private RunningMember.@Nullable Progress served;
+
+    MemberSeries(MemberConfig config, Adapters adapters, Launcher launcher) {
+        this.config = config;
+        this.launcher = launcher;
+        LogDatabase database = adapters.passed(LogDatabase.class).orElse(null);
+        inDatabase = database != null;
+        this.adapters = (database == null ? adapters : adapters.with(LogDatabase.class, database.pinned()))
+                .with(DirectoryLock.class, lock);
+    }
+
+    boolean hasAutopilot() {
+        return config.cluster().autopilot().enabled();
+    }
+
+    RunningMember launch(StartWaits waits) {
+        if (directory != null && !(directory.equals(directoryKey()) && holdsData())) {
+            throw new BootException("data dir " + config.storage().dataDir()
+                    + " was deleted, emptied or replaced while the store was open");
+        }
+        return launcher.launch(config, adapters, waits);
+    }
+
+    /** Called when a member is ready, before the application uses it. Throws if it lacks earlier writes. */
+    void admit(RunningMember member) {
+        RunningMember.Progress now = member.progress();
+        RunningMember.Progress before = served;
+        if (before == null) {
+            directory = inDatabase ? null : directoryKey();
+            // The autopilot records that it has obeyed this flag, and would forget that at a start without it.
+            config = hasAutopilot() ? config : config.withCluster(cluster -> cluster.withForceNew(false));
+        } else if (now.revision() < before.revision() && !(hasAutopilot() && !now.isOfSameMember(before))) {
+            throw new BootException("the store has lost writes: it has revision " + now.revision()
+                    + ", but this application has used revision " + before.revision());
+        }
+        served = now;
+    }
+
+    /** Called when a member that was admitted has closed. */
+    void retire(RunningMember member) {
+        served = member.progress();
+    }
+
+    /** A member that rejoins has set its data aside. Beside such a copy, the autopilot creates no empty store. */
+    private boolean holdsData() {
+        try {
+            return DataDir.holdsLog(config.storage())
+                    || (hasAutopilot()
+                            && !InstanceFolder.copiesIn(config.storage().dataDir())
+                                    .isEmpty());
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    /** Only the autopilot replaces the folder {@code member}. Windows has no file keys. */
+    private Object directoryKey() {
+        Path data = config.storage().dataDir();
+        Path folder = hasAutopilot() ? data : DataDir.member(data);
+        try {
+            Object key = Files.exists(folder)
+                    ? Files.readAttributes(folder, BasicFileAttributes.class).fileKey()
+                    : null;
+            return key == null ? folder : key;
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private BootException unreadable(IOException cause) {
+        return new BootException(
+                "cannot read data dir " + config.storage().dataDir() + ": " + FailureText.of(cause), cause);
+    }
+
+    /** Releases the directory. The last member must be closed. */
+    @Override
+    public void close() {
+        lock.close();
+    }
+}

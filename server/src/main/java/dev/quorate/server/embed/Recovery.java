@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.embed;
+
+import dev.quorate.api.storage.ChecksumException;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.server.app.MemberRemovedException;
+import dev.quorate.server.app.RestartException;
+import dev.quorate.server.raft.start.RaftStartup;
+import dev.quorate.server.space.DiskFullException;
+import java.io.SyncFailedException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The way to recover from the failure of an embedded member. */
+enum Recovery {
+    /** The autopilot goes on at the next startup. */
+    REJOIN,
+    /** The member has lacked disk space, memory or file descriptors. */
+    RESTART,
+    /** This JVM cannot run the member again, but another one may. */
+    NEW_PROCESS,
+    /** No restart removes the cause. */
+    OPERATOR;
+
+    private static final int CAUSES_MAX = 16;
+
+    /** The JDK and RocksDB report the system's error only as text. */
+    private static final Pattern SHORTAGE = Pattern.compile(
+            "(?i)no space left|not enough space on the disk|disk quota exceeded|too many open files|cannot allocate memory");
+
+    private static final Pattern ROCKSDB_SYNC = Pattern.compile("(?i)while f(data)?sync");
+
+    static boolean isRejoin(@Nullable Throwable failure, boolean autopilot) {
+        return autopilot && (failure instanceof MemberRemovedException || RestartException.isIn(failure));
+    }
+
+    /** @param closing what the parts of the member have thrown while they closed */
+    static Recovery after(Throwable failure, List<Throwable> closing, boolean autopilot) {
+        List<Throwable> causes = causesOf(failure).toList();
+        List<Throwable> later = Stream.concat(
+                        closing.stream(), causes.stream().flatMap(cause -> Arrays.stream(cause.getSuppressed())))
+                .flatMap(Recovery::causesOf)
+                .toList();
+        if (causes.stream().anyMatch(cause -> isRejoin(cause, autopilot))) {
+            return REJOIN;
+        } else if (causes.stream().anyMatch(Recovery::isLasting)) {
+            return OPERATOR;
+        } else if (causes.stream().noneMatch(Recovery::isShortage)) {
+            return causes.stream().anyMatch(Error.class::isInstance) ? NEW_PROCESS : OPERATOR;
+        }
+        return Stream.concat(causes.stream(), later.stream()).anyMatch(Recovery::isFailedSync) ? NEW_PROCESS : RESTART;
+    }
+
+    private static Stream<Throwable> causesOf(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
+    }
+
+    private static boolean isLasting(Throwable cause) {
+        return cause instanceof MemberRemovedException
+                || cause instanceof ChecksumException
+                || RaftStartup.isCorruptWal(cause);
+    }
+
+    private static boolean isShortage(Throwable cause) {
+        return cause instanceof OutOfMemoryError
+                || cause instanceof DiskFullException
+                || SHORTAGE.matcher(FailureText.of(cause)).find();
+    }
+
+    /**
+     * After a failed fsync, the page cache may hold data that never reaches the disk, and a further fsync succeeds. A
+     * member that reopened its files would take that data as durable.
+     */
+    private static boolean isFailedSync(Throwable cause) {
+        return cause instanceof SyncFailedException
+                || ROCKSDB_SYNC.matcher(String.valueOf(cause.getMessage())).find()
+                || Arrays.stream(cause.getStackTrace())
+                        .anyMatch(frame -> frame.getMethodName().equals("force")
+                                && "java.base".equals(frame.getModuleName()));
+    }
+}

@@ -1,0 +1,272 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.embed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.quorate.Change;
+import dev.quorate.Entry;
+import dev.quorate.Hold;
+import dev.quorate.Quorate;
+import dev.quorate.QuorateException;
+import dev.quorate.Subscription;
+import dev.quorate.View;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.storage.ChecksumException;
+import dev.quorate.files.DurableFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.DoubleSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The faults come from the receiver of the metrics, which the member calls at its launch and after each WAL write. */
+@Tag("slow")
+@Timeout(60)
+class RestartingStoreTest {
+    private static final String FULL = "No space left on device";
+
+    @TempDir
+    Path folder;
+
+    private final AtomicReference<@Nullable Throwable> atWrite = new AtomicReference<>();
+    private final Queue<Runnable> atLaunch = new ConcurrentLinkedQueue<>();
+
+    private Path data() {
+        return folder.resolve("data");
+    }
+
+    private Quorate open(String settings) {
+        return Quorate.builder("file:" + data() + settings)
+                .metrics(new Faults())
+                .timeLimit(Duration.ofSeconds(30))
+                .open();
+    }
+
+    private static RuntimeException io(String message) {
+        return new UncheckedIOException("cannot write", new IOException(message));
+    }
+
+    private void fail(Quorate store, Throwable fault) {
+        atWrite.set(fault);
+        assertThatThrownBy(() -> store.put("unknown", "")).isInstanceOf(QuorateException.class);
+    }
+
+    private static void assertStopped(Quorate store, String cause) {
+        QuorateException refusal = catchThrowableOfType(QuorateException.class, () -> store.get("k"));
+        assertThat(refusal).hasMessageContaining(cause);
+        assertThat(refusal.is(EtcdError.STOPPED)).isTrue();
+        assertThat(refusal.mayPass()).isFalse();
+        assertThatThrownBy(() -> store.put("k", ""))
+                .isExactlyInstanceOf(QuorateException.class)
+                .hasMessageContaining(cause);
+        assertThatThrownBy(() -> store.lock("lock")).hasMessageContaining(cause);
+        assertThatThrownBy(() -> store.view("k")).hasMessageContaining(cause);
+    }
+
+    static Stream<Throwable> shortages() {
+        return Stream.of(io(FULL), io("Too many open files"), new OutOfMemoryError("Java heap space"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("shortages")
+    void keepsLocksWatchesAndViewsThroughAShortageThatAlsoFailsLaunches(Throwable fault) throws Exception {
+        LinkedBlockingQueue<Change> changes = new LinkedBlockingQueue<>();
+        try (Quorate store = open("");
+                Subscription watch = store.watch("k", changes::addAll);
+                View view = store.view("k");
+                Hold hold = store.lock("lock")) {
+            long before = store.put("k", "before");
+            store.put("leased", "", Duration.ofHours(1));
+            atLaunch.addAll(List.of(() -> raise(fault), () -> raise(fault)));
+
+            fail(store, fault);
+
+            assertThat(store.get("k").map(Entry::text)).contains("before");
+            assertThat(atLaunch).isEmpty();
+            long after = store.put("k", "after");
+            assertThat(List.of(changes.take().revision(), changes.take().revision()))
+                    .containsExactly(before, after);
+            assertThat(view.await(after).get("k").map(Entry::text)).contains("after");
+            assertThat(watch.ended().toCompletableFuture()).isNotDone();
+            assertThat(hold.isHeld()).isTrue();
+            assertThat(store.get("leased")).isPresent();
+        }
+    }
+
+    @Test
+    void keepsTheDirectoryLockedUntilItIsClosedDuringARestart() throws Exception {
+        Semaphore launches = new Semaphore(0);
+        try (Quorate store = open("")) {
+            store.put("k", "kept");
+            Runnable failing = () -> {
+                launches.release();
+                throw io(FULL);
+            };
+            atLaunch.addAll(Stream.generate(() -> failing).limit(100).toList());
+            fail(store, io(FULL));
+            launches.acquire();
+
+            assertThatThrownBy(() -> Quorate.open("file:" + data())).hasMessageContaining("in use");
+        }
+        try (Quorate store = Quorate.open("file:" + data())) {
+            assertThat(store.get("k")).isPresent();
+        }
+    }
+
+    static Stream<Arguments> lastingFaults() {
+        RuntimeException sync = io(FULL);
+        sync.getCause().setStackTrace(new StackTraceElement[] {
+            new StackTraceElement(null, "java.base", null, "sun.nio.ch.FileChannelImpl", "force", null, -1)
+        });
+        return Stream.of(
+                Arguments.of(sync, FULL, true),
+                Arguments.of(new NoClassDefFoundError("Could not initialize class A"), "class A", true),
+                Arguments.of(io("Input/output error"), "Input/output error", false),
+                Arguments.of(new UncheckedIOException(new ChecksumException("bad block", null)), "bad block", false));
+    }
+
+    @ParameterizedTest
+    @MethodSource("lastingFaults")
+    void stopsForGoodAndNamesTheCause(Throwable fault, String cause, boolean newProcessHelps) throws Exception {
+        CompletableFuture<String> request = new CompletableFuture<>();
+        try (Quorate store = open("");
+                Subscription watch = store.watch("k", changes -> {})) {
+            store.services().health().whenNewProcessIsNeeded(request::complete);
+            Hold hold = store.lock("lock");
+            fail(store, fault);
+
+            assertStopped(store, cause);
+            assertThatThrownBy(watch.ended().toCompletableFuture()::get).hasMessageContaining(cause);
+            hold.lost().toCompletableFuture().get();
+        }
+        assertThat(request.isDone()).isEqualTo(newProcessHelps);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "?autopilot=true"})
+    void createsNoStoreInADeletedDirectory(String settings) throws IOException {
+        try (Quorate store = open(settings)) {
+            store.put("k", "");
+            DurableFiles.deleteTree(data());
+            fail(store, io(FULL));
+
+            assertStopped(store, "deleted, emptied or replaced");
+        }
+        assertThat(data().resolve("member/wal")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "?autopilot=true"})
+    void createsNoStoreInAnEmptiedDirectory(String settings) throws IOException {
+        try (Quorate store = open(settings)) {
+            DurableFiles.deleteTree(data().resolve("member/wal"));
+            fail(store, io(FULL));
+
+            assertStopped(store, "deleted, emptied or replaced");
+        }
+    }
+
+    @Test
+    void opensNoOtherStoreAtTheSamePath() throws IOException {
+        Path other = folder.resolve("other");
+        try (Quorate store = Quorate.open("file:" + other)) {
+            Stream.of("a", "b", "c").forEach(key -> store.put(key, ""));
+        }
+        try (Quorate store = open("")) {
+            Files.move(data(), folder.resolve("moved"));
+            Files.move(other, data());
+            fail(store, io(FULL));
+
+            assertStopped(store, "deleted, emptied or replaced");
+        }
+    }
+
+    @Test
+    void servesNoOlderCopyOfItsFiles() throws IOException {
+        Path older = folder.resolve("older");
+        Quorate.open("file:" + older).close();
+        try (Quorate store = open("")) {
+            store.put("k", "");
+            atLaunch.add(() -> {
+                try {
+                    for (String name : List.of("member/wal", "member/store-h2")) {
+                        DurableFiles.deleteTree(data().resolve(name));
+                        Files.move(older.resolve(name), data().resolve(name));
+                    }
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+            fail(store, io(FULL));
+
+            assertStopped(store, "has lost writes");
+        }
+    }
+
+    @Test
+    void forcesNoClusterAtARestart() {
+        open("").close();
+        try (Quorate store = open("?force-new-cluster=true")) {
+            store.services()
+                    .cluster()
+                    .memberAdd(List.of("http://127.0.0.1:1"), true)
+                    .join();
+            fail(store, io(FULL));
+
+            // A forced start would drop the learner. This class path has no transport to reach it.
+            assertStopped(store, "could not restart");
+        }
+    }
+
+    private static void raise(@Nullable Throwable fault) {
+        if (fault instanceof Error error) {
+            throw error;
+        } else if (fault != null) {
+            throw (RuntimeException) fault;
+        }
+    }
+
+    private final class Faults implements Metrics {
+        @Override
+        public Counter counter(String name, String help, String... labels) {
+            return amount -> {};
+        }
+
+        @Override
+        public void gauge(String name, String help, DoubleSupplier value, String... labels) {
+            Runnable task = name.equals("quorate_log_info") ? atLaunch.poll() : null;
+            if (task != null) {
+                task.run();
+            }
+        }
+
+        @Override
+        public void removeGauge(String name, String help, String... labels) {}
+
+        @Override
+        public Histogram histogram(String name, String help, double[] buckets, String... labels) {
+            return value -> raise(name.contains("wal_fsync") ? atWrite.getAndSet(null) : null);
+        }
+    }
+}
