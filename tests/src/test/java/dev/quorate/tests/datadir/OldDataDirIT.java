@@ -11,6 +11,7 @@ import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.model.LeaseTimeToLiveResponse;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.timeline.io.TimelineFile;
 import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.FileTrees;
 import dev.quorate.tests.harness.Member;
@@ -284,28 +285,71 @@ class OldDataDirIT {
     /** The member runs without its peers, so it can know the verdict only from its own file. */
     @ParameterizedTest
     @CsvSource({
-        "differences, 356672da, m1, 35a121d38bed26e1",
-        "differences, 356672da, m3, 35a121d38bed26e1",
-        "verdict, 2c91089e, m1, 3459723e95e3e573",
-        "verdict, 2c91089e, m3, 3459723e95e3e573"
+        "differences, 356672da, m1, 35a121d38bed26e1, false",
+        "differences, 356672da, m3, 35a121d38bed26e1, false",
+        "verdict, 2c91089e, m1, 3459723e95e3e573, false",
+        "verdict, 2c91089e, m3, 3459723e95e3e573, false",
+        "verdict, de8af5d0, m1, 3459723e95e3e573, true",
+        "verdict, de8af5d0, m3, 3459723e95e3e573, true"
     })
-    void remembersWhichMemberWasOutvoted(String folder, String writer, String name, String idOfM3)
+    void remembersWhichMemberWasOutvoted(String folder, String writer, String name, String idOfM3, boolean byHash)
             throws IOException, InterruptedException {
-        unpack(folder + "-" + writer + ".tar.gz", folder + "/" + name, work.resolve("data"));
+        unpack(folder + "-" + writer + ".tar.gz", folder + "/" + name, work.resolve(name));
         String metrics = ServerCommand.url(Ports.next());
-        try (ServerProcess server = ServerCommand.quorate(work)
-                .member(name, "unix://" + name + ":2380")
+        try (ServerProcess server = onSocket(name, work.resolve(name))
                 .flags("--listen-metrics-urls=" + metrics)
-                .process(builder -> builder.directory(work.toFile()))
                 .spawn()) {
-            assertThat(awaitBody(
-                            metrics + "/problems",
-                            json -> json.contains("hashes.") || !server.handle().isAlive()))
+            String problems = awaitBody(
+                    metrics + "/problems",
+                    json -> json.contains("hashes.") || !server.handle().isAlive());
+            assertThat(problems)
                     .as("the problems of a member with the log %s", server.log())
                     .containsOnlyOnce("\"code\":\"hashes.minority\"")
                     .contains("\"code\":\"hashes.minority\",\"subject\":\"" + idOfM3 + "\"")
                     .doesNotContain("hashes.differ");
+            assertThat(problems.contains("at entry 14 of the log, m3 has other keys than the majority"))
+                    .as("whether a hash check is the cause in %s", problems)
+                    .isEqualTo(byHash);
         }
+    }
+
+    /** The first member stays down, so the quorum needs the replaced member. */
+    @Test
+    void continuesItsBackupsAfterARepair() throws IOException, InterruptedException {
+        Path files = work.resolve("unpacked");
+        unpack("repair-de8af5d0.tar.gz", "repair", files);
+        assertThat(List.of("m1", "m2", "m3"))
+                .map(name -> new TimelineFile(files.resolve(name).resolve("member")).firstSerial())
+                .as("the first backup of each data directory; the new directory of m3 has none")
+                .containsExactly(2L, 3L, Long.MAX_VALUE);
+        String backups = files.resolve("backups").toString();
+        List<String> flags = List.of("--backup-dir=" + backups, "--backup-log-interval=1s");
+        try (ServerProcess m2 = onSocket("m2", files.resolve("m2")).flags(flags).spawn();
+                ServerProcess m3 =
+                        onSocket("m3", files.resolve("m3")).flags(flags).start()) {
+            m2.awaitReady();
+            assertThat(etcdctl(m3, "get", "", "--prefix")).isEqualTo("color\nright\ncount\n6\nrepaired\nyes\n");
+            assertThat(awaitBody("http://" + m3.endpoint() + "/metrics", text -> text.contains("origin=")))
+                    .as("the installed snapshot of m2, and the two peers with an equal hash")
+                    .contains("origin=\"21:ade1821063140735 ade1821063140735:0 1156fe9175e39b97:0\"");
+            etcdctl(m3, "put", "next", "upgraded");
+            String list = Conditions.retry(
+                    "the archiving of the new write",
+                    () -> ctl(List.of("backup", "list", backups, "-w", "json")),
+                    json -> json.contains("\"lastRevision\":10,"));
+            assertThat(list)
+                    .containsOnlyOnce("\"history\"")
+                    .contains("\"history\":\"155d6ebf84e3d639\"", "\"firstRevision\":2,", "\"faults\":[]")
+                    .contains("02-51-15Z.db may have wrong data");
+        }
+    }
+
+    /** Returns a member whose peer URL is a Unix socket in the test's folder. */
+    private ServerCommand onSocket(String name, Path data) {
+        return ServerCommand.quorate(work.resolve("log-" + name))
+                .dataDir(data)
+                .member(name, "unix://" + name + ":2380")
+                .process(builder -> builder.directory(work.toFile()));
     }
 
     @ParameterizedTest

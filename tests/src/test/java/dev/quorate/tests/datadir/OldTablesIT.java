@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.LeaseTimeToLiveResponse;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.log.postgres.PostgresDatabase;
@@ -82,6 +84,47 @@ class OldTablesIT {
                                 .range(read.revision(discardedOrSkipped).build())::join)
                         .hasMessageContaining(EtcdError.COMPACTED.text());
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DELETE FROM quorate.snapshot; DELETE FROM quorate.part",
+                "DELETE FROM quorate.log WHERE n < (SELECT n FROM quorate.snapshot)"
+            })
+    void replaysEveryTypeOfItemOfFormat2(String leaveOnlyRowsOrSnapshot) throws IOException {
+        Database database = load("tables-de8af5d0.sql.gz");
+        assertThat(database.sql("SELECT format FROM quorate.store")).isEqualTo("2");
+        database.sql(leaveOnlyRowsOrSnapshot);
+        try (EmbeddedMember member = EmbeddedMember.inMemory()
+                .database(PostgresDatabase.of(database.url()))
+                .start()) {
+            assertThat(member.client().list("").map(entry -> entry.key() + " " + entry.revision()))
+                    .as("the keys after an expiry, a raise and a jump")
+                    .containsExactly(
+                            "aged 22110764690799",
+                            "claimed 22110765528948",
+                            "filler 22110764690801",
+                            "joined 22110765528949",
+                            "jumped 22110769354068",
+                            "last 22110769354069",
+                            "raised 22110765528947",
+                            "renewed 22110764690800",
+                            "watched 22110764690804");
+            HashKvResponse hash = member.maintenance().hashKv(22110769354069L).join();
+            assertThat(Integer.toUnsignedLong(hash.hash())).isEqualTo(2905545658L);
+            assertThat(hash.compactRevision()).isEqualTo(22110765528946L);
+            LeaseTimeToLiveResponse renewed =
+                    member.leases().timeToLive(2, true).join();
+            assertThat(renewed.keys()).containsExactly(Bytes.utf8("renewed"));
+            assertThat(member.leases().timeToLive(1, false).join().ttlSeconds())
+                    .as("a lease that has aged, mostly under the instance that claimed the chores")
+                    .isBetween(8000L, renewed.ttlSeconds() - 35);
+            assertThat(member.cluster().memberList(true).join().members())
+                    .map(Member::name)
+                    .doesNotContain("i1", "i3");
+            assertThat(member.client().put("next", "")).isGreaterThan(22110769354069L);
         }
     }
 

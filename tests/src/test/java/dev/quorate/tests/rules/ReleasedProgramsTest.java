@@ -79,6 +79,11 @@ class ReleasedProgramsTest {
     }
 
     @Test
+    void runsAProgramThatSavesASnapshot() throws IOException, InterruptedException {
+        assertThat(run("de8af5d0", "LastCopy")).containsExactly("true", "exists", "FAILED_PRECONDITION");
+    }
+
+    @Test
     void compilesTheirSources() {
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler()
@@ -98,7 +103,8 @@ class ReleasedProgramsTest {
                         PROGRAMS.resolve("Problems.java").toString(),
                         PROGRAMS.resolve("Expiring.java").toString(),
                         PROGRAMS.resolve("Reopened.java").toString(),
-                        PROGRAMS.resolve("Receipts.java").toString());
+                        PROGRAMS.resolve("Receipts.java").toString(),
+                        PROGRAMS.resolve("LastCopy.java").toString());
         assertThat(status).as(messages.toString(StandardCharsets.UTF_8)).isZero();
     }
 
