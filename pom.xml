@@ -191,7 +191,7 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId><version>${h2.version}</version></dependency>
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
-      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version><scope>test</scope></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>${jna.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
@@ -419,6 +419,7 @@
                 <dependency>org.checkerframework:checker-qual</dependency>
                 <dependency>com.h2database:h2-mvstore</dependency>
                 <dependency>org.assertj:assertj-core</dependency>
+                <dependency>org.bouncycastle:bcpkix-jdk18on</dependency> <!-- for the test jar of quorate-security -->
                 <dependency>org.junit.jupiter:junit-jupiter</dependency>
                 <dependency>io.netty:netty-tcnative-boringssl-static</dependency> <!-- a native library -->
                 <dependency>dev.quorate:quorate-snapshot-bbolt</dependency> <!-- for the programs of old releases that dist runs -->

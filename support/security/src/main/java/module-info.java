@@ -4,7 +4,6 @@ module dev.quorate.security {
     requires transitive dev.quorate.api;
     requires dev.quorate.files;
     requires java.naming;
-    requires org.bouncycastle.pkix;
     requires org.bouncycastle.provider;
     requires org.jose4j;
     requires org.slf4j;

@@ -1,16 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.security;
 
+import dev.quorate.api.security.PemFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
+import java.security.spec.X509EncodedKeySpec;
 import java.util.Set;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.ASN1TaggedObject;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.DERNull;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
 import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
 import org.bouncycastle.crypto.params.ECPublicKeyParameters;
@@ -20,17 +27,12 @@ import org.bouncycastle.crypto.params.RSAPrivateCrtKeyParameters;
 import org.bouncycastle.crypto.util.PrivateKeyFactory;
 import org.bouncycastle.crypto.util.SubjectPublicKeyInfoFactory;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
-import org.bouncycastle.openssl.PEMException;
-import org.bouncycastle.openssl.PEMKeyPair;
-import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 
 /** Reads the keys of tokens. No error message contains a part of a key. */
 final class PemKeys {
-    private static final JcaPEMKeyConverter CONVERTER = new JcaPEMKeyConverter();
-    private static final Set<String> CERTIFICATE_LABELS = Set.of("CERTIFICATE", "X509 CERTIFICATE");
+    private static final Set<String> PRIVATE_LABELS = Set.of("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY");
 
     private PemKeys() {}
 
@@ -50,19 +52,20 @@ final class PemKeys {
 
     /** Reads the first object of a file with a private key: PKCS #1, PKCS #8 or SEC 1, not encrypted. */
     static Pair pair(byte... pem) throws IOException {
-        Object object = first(pem);
-        PrivateKeyInfo info = object instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : null;
-        if (object instanceof PrivateKeyInfo plain) {
-            info = plain;
-        }
-        if (info == null) {
+        PemObject block = first(pem);
+        if (!PRIVATE_LABELS.contains(block.getType()) || !block.getHeaders().isEmpty()) {
             throw new IOException("the file contains no private key");
         }
+        PrivateKey key;
         try {
-            SubjectPublicKeyInfo derived =
-                    SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(publicOf(PrivateKeyFactory.createKey(info)));
-            return new Pair(CONVERTER.getPrivateKey(info), CONVERTER.getPublicKey(derived));
-        } catch (PEMException | IllegalArgumentException e) {
+            key = PemFiles.key(pem);
+        } catch (IOException e) {
+            throw malformed();
+        }
+        try {
+            AsymmetricKeyParameter derived = publicOf(PrivateKeyFactory.createKey(key.getEncoded()));
+            return new Pair(key, convert(SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(derived)));
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw malformed();
         }
     }
@@ -83,33 +86,40 @@ final class PemKeys {
 
     /** Reads the first object of a file with a public key or a certificate. */
     static PublicKey publicKey(byte... pem) throws IOException {
-        if (!(first(pem) instanceof SubjectPublicKeyInfo info)) {
-            throw new IOException("the file contains no public key");
-        }
+        PemObject block = first(pem);
         try {
-            return CONVERTER.getPublicKey(info);
-        } catch (PEMException | IllegalArgumentException e) {
+            return convert(
+                    switch (block.getType()) {
+                        case "CERTIFICATE", "X509 CERTIFICATE" -> keyOfCertificate(block.getContent());
+                        case "PUBLIC KEY" -> SubjectPublicKeyInfo.getInstance(block.getContent());
+                        case "RSA PUBLIC KEY" ->
+                            new SubjectPublicKeyInfo(
+                                    new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE),
+                                    block.getContent());
+                        default -> throw new IOException("the file contains no public key");
+                    });
+        } catch (GeneralSecurityException | RuntimeException e) {
             throw malformed();
         }
     }
 
-    /** Returns the first object of a file, or the public key if that object is a certificate. */
-    private static Object first(byte... pem) throws IOException {
-        String text = new String(pem, StandardCharsets.ISO_8859_1);
-        Object object;
-        try (PemReader blocks = new PemReader(new StringReader(text));
-                PEMParser parser = new PEMParser(new StringReader(text))) {
-            PemObject block = blocks.readPemObject();
-            object = block != null && CERTIFICATE_LABELS.contains(block.getType())
-                    ? keyOfCertificate(block.getContent())
-                    : parser.readObject();
+    private static PublicKey convert(SubjectPublicKeyInfo key) throws GeneralSecurityException, IOException {
+        String oid = key.getAlgorithm().getAlgorithm().getId(); // the JDK knows the other types by their OIDs
+        return KeyFactory.getInstance(oid.equals(X9ObjectIdentifiers.id_ecPublicKey.getId()) ? "EC" : oid)
+                .generatePublic(new X509EncodedKeySpec(key.getEncoded()));
+    }
+
+    private static PemObject first(byte... pem) throws IOException {
+        PemObject block;
+        try (PemReader blocks = new PemReader(new StringReader(new String(pem, StandardCharsets.ISO_8859_1)))) {
+            block = blocks.readPemObject();
         } catch (IOException | RuntimeException e) {
             throw malformed();
         }
-        if (object == null) {
+        if (block == null) {
             throw new IOException("invalid key: Key must be a PEM encoded PKCS1 or PKCS8 key");
         }
-        return object;
+        return block;
     }
 
     /** Skips the other fields (RFC 5280, 4.1): Bouncy Castle rejects an empty issuer, which is irrelevant to a key. */

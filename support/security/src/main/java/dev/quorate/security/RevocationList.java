@@ -8,8 +8,9 @@ import java.security.cert.X509Certificate;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.bouncycastle.cert.X509CRLEntryHolder;
-import org.bouncycastle.cert.X509CRLHolder;
+import org.bouncycastle.asn1.ASN1InputStream;
+import org.bouncycastle.asn1.x509.CertificateList;
+import org.bouncycastle.asn1.x509.TBSCertList;
 
 /**
  * File with revoked certificates in DER, which is read for each connection. As in etcd, neither the signature nor the
@@ -26,8 +27,16 @@ final class RevocationList {
 
     private static Set<BigInteger> parse(byte[] content) throws IOException {
         Set<BigInteger> revoked = new HashSet<>();
-        for (Object entry : new X509CRLHolder(content).getRevokedCertificates()) {
-            revoked.add(((X509CRLEntryHolder) entry).getSerialNumber());
+        try (ASN1InputStream der = new ASN1InputStream(content)) {
+            CertificateList list = CertificateList.getInstance(der.readObject());
+            if (list == null) {
+                throw new IOException("no content found");
+            }
+            for (TBSCertList.CRLEntry entry : list.getRevokedCertificates()) {
+                revoked.add(entry.getUserCertificate().getValue());
+            }
+        } catch (ClassCastException | IllegalArgumentException | IllegalStateException e) {
+            throw new IOException("malformed data: " + e.getMessage(), e);
         }
         return revoked;
     }

@@ -6,7 +6,6 @@ import dev.quorate.api.security.TlsFiles;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.math.BigInteger;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -18,26 +17,33 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.SecureRandom;
+import java.security.Signature;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Base64;
 import java.util.Date;
 import java.util.List;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1Encoding;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.DERBitString;
+import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.ExtensionsGenerator;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
-import org.bouncycastle.cert.X509CertificateHolder;
-import org.bouncycastle.cert.X509v3CertificateBuilder;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
-import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x509.TBSCertificate;
+import org.bouncycastle.asn1.x509.Time;
+import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.slf4j.Logger;
 
 /**
@@ -77,30 +83,46 @@ final class SelfSigned {
             // The key comes last, and an old one goes first: two files that exist always belong together.
             Files.deleteIfExists(key);
             Files.deleteIfExists(cert);
+            // Unlike the key, clients may read the certificate.
             try (FileChannel file = FileChannel.open(cert, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-                Channels.newOutputStream(file).write(pem(certificate(pair, hosts, now, end))); // clients may read it
+                Channels.newOutputStream(file).write(pem("CERTIFICATE", certificate(pair, hosts, now, end)));
                 file.force(true);
             }
             // PKCS #8 names the curve; SEC 1 does not always.
-            DurableFiles.write(key, pem(new JcaPKCS8Generator(pair.getPrivate(), null)));
+            DurableFiles.write(key, pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
             for (Path file : List.of(cert, key)) {
                 LOG.atInfo().addKeyValue("path", file.toString()).log("created a certificate file");
             }
-        } catch (GeneralSecurityException | OperatorCreationException e) {
+        } catch (GeneralSecurityException e) {
             throw new IOException("cannot generate x509 certificate: " + e.getMessage(), e);
         }
     }
 
-    private static X509CertificateHolder certificate(KeyPair pair, List<String> hosts, Instant now, Instant end)
-            throws IOException, OperatorCreationException {
+    /** Returns a certificate in DER (RFC 5280, 4.1). */
+    private static byte[] certificate(KeyPair pair, List<String> hosts, Instant now, Instant end)
+            throws IOException, GeneralSecurityException {
         X500Name name = new X500Name("O=etcd");
-        X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
-                name,
-                new BigInteger(SERIAL_BITS, new SecureRandom()),
-                Date.from(now),
-                Date.from(end),
-                name,
-                pair.getPublic());
+        AlgorithmIdentifier algorithm = new AlgorithmIdentifier(X9ObjectIdentifiers.ecdsa_with_SHA256);
+        V3TBSCertificateGenerator fields = new V3TBSCertificateGenerator();
+        fields.setSerialNumber(new ASN1Integer(new BigInteger(SERIAL_BITS, new SecureRandom())));
+        fields.setSignature(algorithm);
+        fields.setIssuer(name);
+        fields.setStartDate(new Time(Date.from(now)));
+        fields.setEndDate(new Time(Date.from(end)));
+        fields.setSubject(name);
+        fields.setSubjectPublicKeyInfo(
+                SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded()));
+        fields.setExtensions(extensions(hosts).generate());
+        TBSCertificate content = fields.generateTBSCertificate();
+        Signature signer = Signature.getInstance("SHA256withECDSA");
+        signer.initSign(pair.getPrivate());
+        signer.update(content.getEncoded(ASN1Encoding.DER));
+        return new DERSequence(new ASN1Encodable[] {content, algorithm, new DERBitString(signer.sign())})
+                .getEncoded(ASN1Encoding.DER);
+    }
+
+    private static ExtensionsGenerator extensions(List<String> hosts) throws IOException {
+        ExtensionsGenerator builder = new ExtensionsGenerator();
         builder.addExtension(
                 Extension.keyUsage,
                 true,
@@ -114,14 +136,12 @@ final class SelfSigned {
                         CertificateHosts.isAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
                 .toArray(GeneralName[]::new);
         builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
-        return builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate()));
+        return builder;
     }
 
-    private static byte[] pem(Object content) throws IOException {
-        StringWriter text = new StringWriter();
-        try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
-            writer.writeObject(content);
-        }
-        return text.toString().getBytes(StandardCharsets.US_ASCII);
+    private static byte[] pem(String label, byte[] der) {
+        String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
+        return ("-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n")
+                .getBytes(StandardCharsets.US_ASCII);
     }
 }

@@ -8,7 +8,8 @@
  * <p>The JDK parses certificates and their keys, implements TLS and validates certificate paths. Bouncy Castle creates
  * certificates and reads revocation lists and the keys of tokens. {@link dev.quorate.security.PemTls#loadClient} must
  * work without it, because the command line does not have it. No security provider is registered in the JVM, because it
- * may belong to an embedding program.
+ * may belong to an embedding program. Only the jar {@code bcprov} is used: the others work only with its exact version,
+ * which such a program may replace.
  *
  * <p>Source: etcd v3.7.1, {@code client/pkg/transport/listener.go}, {@code client/pkg/tlsutil}.
  */

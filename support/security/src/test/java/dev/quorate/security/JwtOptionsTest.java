@@ -6,13 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.mutation.Mutations;
 import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.interfaces.ECKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.util.io.pem.PemObject;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +105,34 @@ class JwtOptionsTest {
         assertRefused(
                 Map.of("sign-method", "ES384", "priv-key", curve.privateKey().toString()),
                 "key is of invalid type: ES384 needs another curve than one of 256 bits");
+    }
+
+    @Test
+    void readsTheFormatsBeforePkcs8() throws Exception {
+        KeyPair curve = KeyPairGenerator.getInstance("EC").generateKeyPair();
+        PrivateKeyInfo pkcs8 = PrivateKeyInfo.getInstance(curve.getPrivate().getEncoded());
+        ECPrivateKey sec1 = new ECPrivateKey(
+                ((ECKey) curve.getPrivate()).getParams().getOrder().bitLength(),
+                ECPrivateKey.getInstance(pkcs8.parsePrivateKey()).getKey(),
+                pkcs8.getPrivateKeyAlgorithm().getParameters());
+        byte[] pkcs1 = SubjectPublicKeyInfo.getInstance(TestKeys.RSA.getPublic().getEncoded())
+                .getPublicKeyData()
+                .getBytes();
+
+        assertThat(PemKeys.pair(pem(new PemObject("EC PRIVATE KEY", sec1.getEncoded())))
+                        .publicKey())
+                .isEqualTo(curve.getPublic());
+        assertThat(PemKeys.pair(pem(TestKeys.RSA.getPrivate())).publicKey()).isEqualTo(TestKeys.RSA.getPublic());
+        assertThat(PemKeys.publicKey(pem(new PemObject("RSA PUBLIC KEY", pkcs1))))
+                .isEqualTo(TestKeys.RSA.getPublic());
+    }
+
+    private static byte[] pem(Object content) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
+            writer.writeObject(content);
+        }
+        return text.toString().getBytes(StandardCharsets.US_ASCII);
     }
 
     @Test
