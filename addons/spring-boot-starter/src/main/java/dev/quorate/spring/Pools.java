@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.spring;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
@@ -38,6 +39,11 @@ final class Pools {
             "(org.(springframework|apache|postgresql)|com.(zaxxer|p6spy|github.gavlyukovskiy)"
                     + "|net.(ttddyy|sf.log4jdbc)|io.opentelemetry)\\..*";
 
+    /** The field in which each tracing proxy holds its target. */
+    private static final Map<String, String> PROXY_TARGETS = Map.of(
+            "com.p6spy.engine.spy.P6DataSource", "realDataSource",
+            "net.ttddyy.dsproxy.support.ProxyDataSource", "dataSource");
+
     private Pools() {}
 
     /** Returns the settings that Boot will give its pool. */
@@ -59,6 +65,7 @@ final class Pools {
                 .map(Pools::read)
                 .or(() -> unwrap(source, KNOWN)
                         .map(pool -> readKnown(get(pool, "PoolProperties").orElse(pool))))
+                .or(() -> traced(source).map(Pools::read))
                 .orElseGet(() ->
                         unreadable("the settings of a " + source.getClass().getName() + " are unknown to the starter"));
         Method connect = ReflectionUtils.findMethod(ClassUtils.getUserClass(source), "getConnection");
@@ -156,6 +163,17 @@ final class Pools {
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns the target of a tracing proxy. A proxy passes {@code unwrap} on, which Tomcat JDBC does not implement.
+     */
+    private static Optional<Object> traced(Object source) {
+        String name = PROXY_TARGETS.get(source.getClass().getName());
+        Optional<Field> field =
+                Optional.ofNullable(name).map(known -> ReflectionUtils.findField(source.getClass(), known));
+        field.ifPresent(ReflectionUtils::makeAccessible);
+        return field.map(target -> ReflectionUtils.getField(target, source));
     }
 
     private static String text(Object bean, String... properties) {

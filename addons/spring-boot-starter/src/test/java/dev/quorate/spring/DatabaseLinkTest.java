@@ -4,6 +4,7 @@ package dev.quorate.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.p6spy.engine.spy.P6DataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
+import net.ttddyy.dsproxy.support.ProxyDataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -144,9 +146,14 @@ class DatabaseLinkTest {
         Object other = ClassUtils.forName(type, null).getConstructor().newInstance();
         with(other, "url=~, username=app, password=hunter, connection-properties=sslmode=require");
         with(other, initialSql + "=SET ROLE a");
-        assertThat(following("datasource:", new DelegatingDataSource((DataSource) other))
-                        .url())
-                .isEqualTo(URL + "?options=-c%20role%3Da&password=hunter&sslmode=require&user=app");
+        DataSource plain = (DataSource) other;
+        for (DataSource bean : List.of(
+                new DelegatingDataSource(plain),
+                new P6DataSource(plain),
+                new ProxyDataSource(new P6DataSource(plain)))) {
+            assertThat(following("datasource:", bean).url())
+                    .isEqualTo(URL + "?options=-c%20role%3Da&password=hunter&sslmode=require&user=app");
+        }
     }
 
     @Test
