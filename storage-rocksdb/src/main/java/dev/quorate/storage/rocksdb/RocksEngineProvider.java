@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 
 /** The engine {@code rocksdb}. */
@@ -26,6 +27,9 @@ public final class RocksEngineProvider implements StorageEngineProvider {
      * start.
      */
     static final String LIBRARY = "quorate.rocksdb.library";
+
+    /** After this error, RocksDB takes its library to be still loading, and another attempt would only time out. */
+    private static volatile @Nullable UnsatisfiedLinkError unpackedFailure;
 
     /** Creates the provider; called by {@link java.util.ServiceLoader}. */
     public RocksEngineProvider() {}
@@ -86,7 +90,7 @@ public final class RocksEngineProvider implements StorageEngineProvider {
     private static void load() {
         String library = System.getProperty(LIBRARY, "");
         if (library.isEmpty() || !Files.exists(Path.of(library))) {
-            RocksDB.loadLibrary();
+            loadFromJar();
             return;
         }
         try {
@@ -94,5 +98,24 @@ public final class RocksEngineProvider implements StorageEngineProvider {
         } catch (UnsatisfiedLinkError e) {
             throw new StorageException("cannot load RocksDB's native library from " + library, e);
         }
+    }
+
+    private static void loadFromJar() {
+        Throwable failure = unpackedFailure;
+        if (failure == null) {
+            try {
+                RocksDB.loadLibrary();
+                return;
+            } catch (UnsatisfiedLinkError e) {
+                unpackedFailure = e;
+                failure = e;
+            } catch (RuntimeException e) {
+                failure = e;
+            }
+        }
+        throw new StorageException(
+                "cannot load RocksDB's native library, which is unpacked into java.io.tmpdir, or into ROCKSDB_SHAREDLIB_DIR"
+                        + " if that environment variable is set. Start the JVM with a writable directory that is not mounted noexec",
+                failure);
     }
 }
