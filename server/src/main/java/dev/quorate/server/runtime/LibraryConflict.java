@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.runtime;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -12,7 +16,7 @@ import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
 /**
- * Explains why a transport does not link with the libraries of its host. The JVM decides what fits, so no working
+ * Explains why a member does not link with the libraries of its host. The JVM decides what fits, so no working
  * combination is refused, and a start that succeeds pays nothing.
  */
 @API(status = API.Status.INTERNAL)
@@ -20,28 +24,17 @@ public final class LibraryConflict {
     /** Limit for a chain of causes, which can be a cycle. */
     private static final int CAUSES_MAX = 20;
 
-    /** The plain transports and their libraries. Relocated copies have a prefix, and do not match. */
-    private static final Pattern SHARED = Pattern.compile("(?<![\\w./])L?(io[./](grpc|netty|vertx)"
-            + "|com[./]google[./](protobuf|common)|dev[./]quorate[./](transport|wire))[./]");
-
     private static final Pattern JAR = Pattern.compile("([^/]+)\\.jar!?/(?!.*\\.jar)");
 
-    /** One class of each jar that a host is likely to replace. */
-    private static final List<String> SAMPLES = List.of(
-            "io/grpc/Status",
-            "io/grpc/internal/GrpcUtil",
-            "io/grpc/netty/NettyServerBuilder",
-            "io/grpc/stub/ServerCalls",
-            "io/grpc/protobuf/ProtoUtils",
-            "io/netty/util/AttributeKey",
-            "io/netty/buffer/ByteBuf",
-            "io/netty/channel/Channel",
-            "io/netty/channel/epoll/Epoll",
-            "io/netty/handler/ssl/SslHandler",
-            "io/netty/handler/codec/http2/Http2Stream",
-            "com/google/protobuf/Message",
-            "com/google/common/base/Preconditions",
-            "io/vertx/core/Vertx");
+    /** An entry of {@code libraries.txt}, which describes the fields. */
+    private record Library(String name, String packages, String samples, String needs) {
+        /** Relocated copies have a prefix, and do not match. */
+        boolean isNamedIn(String text) {
+            return Pattern.compile("(?<![\\w./])L?(" + packages.replace(".", "[./]") + ")[./]")
+                    .matcher(text)
+                    .find();
+        }
+    }
 
     private LibraryConflict() {}
 
@@ -51,19 +44,40 @@ public final class LibraryConflict {
                 .limit(CAUSES_MAX)
                 .filter(LibraryConflict::isConflict)
                 .findFirst()
-                .map(error ->
-                        "the transports do not fit the libraries on the class path (" + error + "). Found: " + jars()
-                                + ". They need Netty 4.2, Vert.x 5.1 or later, and one version for all jars of gRPC and for all"
-                                + " of Netty. Depend on dev.quorate:quorate-shaded in place of quorate-transport-*:"
-                                + " it has its own copies of these libraries");
+                .map(LibraryConflict::explain);
     }
 
+    /** The JVM keeps only the text of an error in a static initializer, for later attempts. */
     private static boolean isConflict(Throwable error) {
-        boolean misfit = error instanceof IncompatibleClassChangeError
+        return error instanceof IncompatibleClassChangeError
                 || error instanceof VerifyError
-                || (error instanceof NoClassDefFoundError && error.getCause() instanceof ClassNotFoundException);
-        return misfit
-                && SHARED.matcher(error.getMessage() + " " + thrower(error)).find();
+                || error instanceof ClassFormatError
+                || (error instanceof NoClassDefFoundError && error.getCause() instanceof ClassNotFoundException)
+                || (error instanceof ExceptionInInitializerError
+                        && String.valueOf(error.getMessage()).matches("(?s).*\\.(NoSuch\\w+|NoClassDefFound)Error.*"));
+    }
+
+    private static String explain(Throwable error) {
+        List<Library> libraries = libraries();
+        String thrower = thrower(error);
+        Library library = Stream.of(String.valueOf(error.getMessage()), thrower)
+                .flatMap(text -> libraries.stream().filter(each -> each.isNamedIn(text)))
+                .findFirst()
+                .orElse(libraries.get(libraries.size() - 1));
+        return library.name + " the libraries on the class path (" + error + "). Found: "
+                + jars(library.samples + " " + thrower) + ". " + library.needs;
+    }
+
+    private static List<Library> libraries() {
+        try (InputStream in = Objects.requireNonNull(LibraryConflict.class.getResourceAsStream("libraries.txt"))) {
+            return Stream.of(new String(in.readAllBytes(), StandardCharsets.UTF_8).split("(\\r?\\n){2}"))
+                    .skip(1)
+                    .map(entry -> entry.lines().toList())
+                    .map(lines -> new Library(lines.get(0), lines.get(1), lines.get(2), lines.get(3)))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static String thrower(Throwable error) {
@@ -75,14 +89,14 @@ public final class LibraryConflict {
     }
 
     /** Uses the file names, because not all jars state their version inside. */
-    private static String jars() {
-        String names = SAMPLES.stream()
-                .map(sample -> jarOf(
-                        String.valueOf(LibraryConflict.class.getClassLoader().getResource(sample + ".class"))))
+    private static String jars(String classes) {
+        String names = Stream.of(classes.split(" "))
+                .map(sample -> jarOf(String.valueOf(
+                        LibraryConflict.class.getClassLoader().getResource(sample.replace('.', '/') + ".class"))))
                 .flatMap(Optional::stream)
                 .distinct()
                 .collect(Collectors.joining(", "));
-        return names.isEmpty() ? "none of their jars" : names;
+        return names.isEmpty() ? "none of the jars" : names;
     }
 
     /** Returns the name of the innermost jar in the URL of a resource. */

@@ -70,12 +70,33 @@ class LibraryConflictTest {
                 .hasCause(wrapped);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "dev.quorate.storage.rocksdb.RocksEngine, rocksdbjni \\d+\\.\\d+",
+        "dev.quorate.security.SelfSigned, bcprov-jdk18on \\d+\\.\\d+ and \\S+jose4j \\d",
+        "org.postgresql.Driver, postgresql \\d+\\.\\d+",
+        "dev.quorate.s3.S3Store, Found: .*s3-\\d.* needs version \\d",
+        "dev.quorate.shaded.transport.grpc.SharedPort, Found: .*slf4j-api-\\d.* needs version \\d",
+        "org.assertj.core.api.Assertions, Found: .*assertj-core-\\d"
+    })
+    void namesTheJarsAndTheVersionsForAnyLibrary(String thrower, String expected) {
+        assertThat(LibraryConflict.in(missingFieldIn(thrower)).orElseThrow())
+                .containsPattern(expected)
+                .doesNotContain(REMEDY, "${");
+    }
+
+    @Test
+    void explainsAStaticInitializerThatFailedAtAnEarlierStart() {
+        Error again = new NoClassDefFoundError("Could not initialize class dev.quorate.security.SelfSigned");
+        again.initCause(new ExceptionInInitializerError(
+                "Exception java.lang.NoClassDefFoundError: org/bouncycastle/asn1/DERNull [in thread \"main\"]"));
+
+        assertThat(LibraryConflict.in(again).orElseThrow()).contains("bcprov-jdk18on");
+    }
+
     @Test
     void leavesOtherFailuresAlone() {
-        assertThat(LibraryConflict.in(missingClass("org/rocksdb/RocksDB"))).isEmpty();
-        assertThat(LibraryConflict.in(missingClass("dev/quorate/shaded/io/netty/channel/IoHandler")))
-                .isEmpty();
-        assertThat(LibraryConflict.in(missingFieldIn("dev.quorate.shaded.transport.grpc.SharedPort")))
+        assertThat(LibraryConflict.in(new ExceptionInInitializerError(new IllegalStateException("no threads"))))
                 .isEmpty();
         assertThat(LibraryConflict.in(new NoClassDefFoundError("Could not initialize class io.netty.Some")))
                 .isEmpty();
