@@ -133,6 +133,10 @@ public final class QuorateBuilder {
     /**
      * Sets how long holds and registrations outlive a client that has died, 10 seconds by default.
      *
+     * <p>That time counts only while the store runs. A restart of the store or a change of its leader renews a lease to
+     * its full TTL, or to its last checkpoint if the TTL is above 5 minutes. So after a crash, a program that embeds
+     * its store must run for a whole TTL before it gets the lock of the crashed run.
+     *
      * @param ttl whole seconds; the store may raise a short one to its minimum
      */
     public QuorateBuilder ttl(Duration ttl) {
