@@ -7,7 +7,10 @@
   <name>Quorate core-api</name>
   <description>Public API: value types, inbound and outbound ports, and service provider interfaces for adapters.</description>
 
-  <properties><module.name>dev.quorate.api</module.name></properties>
+  <properties>
+    <module.name>dev.quorate.api</module.name>
+    <forbidden.excluded>dev/quorate/log/StandardErrorLogger.class</forbidden.excluded>
+  </properties>
 
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
