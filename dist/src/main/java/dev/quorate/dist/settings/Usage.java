@@ -2,6 +2,7 @@
 package dev.quorate.dist.settings;
 
 import dev.quorate.api.model.EtcdVersion;
+import dev.quorate.api.text.ShellText;
 import dev.quorate.server.config.text.Declarations;
 import dev.quorate.server.config.text.FeatureGate;
 import dev.quorate.server.config.text.Setting;
@@ -40,12 +41,16 @@ public final class Usage {
                 + "    Show the version.\n\n  quorated -h | --help\n    Show the flags.\n";
     }
 
-    /** Returns where the server listens, where its data is, a request to try, and the address of the console. */
+    /**
+     * Returns where the server listens, where its data is, a request to try, and the address of the console. The
+     * launcher passes the command that starts {@code quoratectl}.
+     */
     public static String firstSteps(List<String> clientUrls, @Nullable Path dataDir, Optional<String> console) {
         String endpoints = String.join(",", clientUrls);
         return "\nQuorate listens on " + endpoints + " and stores its data in "
                 + (dataDir == null ? "the database" : dataDir.toAbsolutePath())
-                + ".\nPut a key:  etcdctl --endpoints=" + endpoints
+                + ".\nPut a key:  " + ShellText.quote(System.getProperty("quorate.ctl", "quoratectl"))
+                + " --endpoints=" + ShellText.quote(endpoints)
                 + " put greeting hello\n"
                 + console.map(address -> "Open the console:  " + address + "\n").orElse("")
                 + "Stop the server with Ctrl-C.\n\n";

@@ -16,7 +16,7 @@ class UsageTest {
                         Path.of("default.etcd"),
                         Optional.empty()))
                 .doesNotContain("console")
-                .contains("etcdctl --endpoints=http://127.0.0.1:2379,http://10.0.0.1:2379 put ")
+                .contains("quoratectl --endpoints=http://127.0.0.1:2379,http://10.0.0.1:2379 put ")
                 .contains(Path.of("default.etcd").toAbsolutePath().toString());
     }
 

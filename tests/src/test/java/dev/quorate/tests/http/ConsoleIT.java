@@ -3,6 +3,7 @@ package dev.quorate.tests.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
@@ -11,8 +12,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +55,25 @@ class ConsoleIT {
             assertThat(server.log()).anyMatch(line -> line.contains(SERVING) && line.contains(address));
             assertThat(get(server, "/console").body()).contains("<title>");
             assertThat(get(server, "/console/uplot.js").body()).contains("uPlot as default");
+        }
+    }
+
+    @Test
+    void theFirstStepsHaveACommandThatRunsAsPrinted() throws IOException, InterruptedException {
+        Path bin = TestPrograms.quorate().resolveSibling("../bin").normalize();
+        Path link = Files.createSymbolicLink(work.resolve("my programs"), bin.toAbsolutePath());
+        try (ServerProcess server = ServerCommand.of(link.resolve("quorated"), work)
+                .process(builder -> builder.environment().put("QUORATE_FIRST_STEPS", "true"))
+                .start()) {
+            server.awaitLine("Stop the server with Ctrl-C.");
+            String command = server.log().stream()
+                    .filter(line -> line.startsWith("Put a key:"))
+                    .findFirst()
+                    .orElseThrow()
+                    .substring("Put a key:".length());
+
+            assertThat(command).contains("my programs/quoratectl");
+            assertThat(Program.run(List.of("sh", "-c", command)).out()).isEqualTo("OK\n");
         }
     }
 

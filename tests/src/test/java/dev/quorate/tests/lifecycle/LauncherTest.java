@@ -137,6 +137,46 @@ class LauncherTest {
                 .isNotEqualTo(handles);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "./quorated, true ./quoratectl",
+        "./quorated 2> log, true ./quoratectl",
+        "home/bin/quorated, true home/bin/quoratectl",
+        "PATH=$PWD/home/bin:$PATH quorated, true quoratectl",
+        "links/server, true WORK/home/bin/quoratectl",
+        "home/bin/quorated 2> log, false",
+        "home/compat/etcd, false"
+    })
+    void asksForFirstStepsOnATerminalWithTheMatchingCommandLine(String typed, String expected)
+            throws IOException, InterruptedException {
+        java("new", "JAVA_VERSION=\"17\"\n", """
+                [ -n "$QUORATE_FIRST_STEPS" ] || exec echo false
+                for word; do case $word in -Dquorate.ctl=*) echo "true ${word#*=}" ;; esac; done""");
+        String checkout = """
+                cd "$1"
+                cp "$2"/quorate{d,ctl} .
+                mkdir -p links home/compat dist/target
+                touch home/bin/quoratectl dist/target/assembled
+                chmod +x home/bin/*
+                cp home/bin/quorated home/compat/etcd
+                ln -s ../home/bin/quorated links/server
+                ln -s ../../home dist/target/quorate
+                JAVA_HOME=$1/new SHELL=/bin/sh script -qec "$3" /dev/null
+                """;
+        String folder = work.toRealPath().toString();
+
+        Program result = Program.run(List.of(
+                "bash",
+                "-ec",
+                checkout,
+                "bash",
+                folder,
+                Path.of("..").toAbsolutePath().toString(),
+                typed));
+
+        assertThat(result.out().strip()).as(result.err()).isEqualTo(expected.replace("WORK", folder));
+    }
+
     /** Runs the launcher of the server after some commands of the shell. */
     private Program startAfter(String commands, String... words) throws IOException, InterruptedException {
         return Program.run(List.of(
