@@ -22,6 +22,7 @@ final class LocalInstance {
     private final InstanceStore store;
     private volatile @Nullable Instance instance;
     private volatile boolean forcing;
+    private volatile boolean growing;
 
     LocalInstance(MemberConfig config, InstanceStore store) {
         this.config = config;
@@ -42,7 +43,7 @@ final class LocalInstance {
     /** Returns whether the instance has to find a cluster, or decide on a recovery, before Raft may start. */
     boolean isWaiting() {
         Instance now = instance;
-        return forcing || (now != null && now.stage() != Stage.MEMBER);
+        return forcing || growing || (now != null && now.stage() != Stage.MEMBER);
     }
 
     /** Returns whether the record has other peer URLs than the settings. Raft must not start then. */
@@ -66,6 +67,17 @@ final class LocalInstance {
     /** Sets the record in memory, for a caller that has already written it to disk or read it from there. */
     void setStored(@Nullable Instance record) {
         instance = record;
+        growing = false;
+    }
+
+    /** Returns whether a plain store waits for the seeds. Its record is in memory only, until it gets another one. */
+    boolean isGrowing() {
+        return growing;
+    }
+
+    void setGrowing(Instance unstored) {
+        growing = true;
+        instance = unstored;
     }
 
     /**
@@ -75,7 +87,7 @@ final class LocalInstance {
     synchronized void write(Instance record) {
         Instance next = record.withForceSeen(config.cluster().forceNew() && !forcing);
         store.write(next.encode());
-        instance = next;
+        setStored(next);
     }
 
     /** Records that all seeds have reported the same list of seeds as this instance has. */

@@ -108,7 +108,7 @@ final class MembershipReconciler {
         return member.isAuthEnabled() && !verifiesPeers(self.config().peers());
     }
 
-    private static boolean verifiesPeers(PeerConfig peers) {
+    static boolean verifiesPeers(PeerConfig peers) {
         return peers.tls().settings().rules().clientsRequired()
                 && peers.listenUrls().stream().allMatch(url -> url.startsWith("https:") || url.startsWith("unixs:"));
     }

@@ -143,6 +143,10 @@ final class SeedCalls {
                     "it has another initial-cluster, " + self.seeds() + ". To change the seeds, first restart the"
                             + " running instances with the new list, one at a time; in a StatefulSet, change the list before the replicas");
         }
+        if (self.isGrowing() && !report.instance().members().isEmpty()) {
+            // A member without a leader would exit if it got the record of an unrelated cluster.
+            return refuse("it holds another store, which has run alone");
+        }
         checkSplit(report);
         return CompletableFuture.completedFuture(answer.apply(report).encode());
     }

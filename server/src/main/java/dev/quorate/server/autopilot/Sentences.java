@@ -24,6 +24,7 @@ import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.digest.Quarantine;
 import dev.quorate.server.timeline.Position;
 import java.nio.file.Path;
@@ -176,6 +177,53 @@ final class Sentences {
         return ProblemCode.AUTOPILOT_RETAINED_DATA
                 .of(place, place + " is kept, since " + reason)
                 .withRemedy(remedy);
+    }
+
+    // ---------------------------------------------------------------- growth
+
+    static String plainLearner(LocalInstance self) {
+        return cannotGrow(self) + self.config().name() + " is not in initial-cluster. Nothing was changed; list it"
+                + " there to keep its data, or move the data dir away to join as a learner";
+    }
+
+    static String growthWithoutFormat(LocalInstance self) {
+        return cannotGrow(self) + "the other seeds need a snapshot of it. Nothing was changed; add"
+                + " quorate-storage-bbolt to the class path of all instances";
+    }
+
+    static String growthWithoutCertificates(LocalInstance self) {
+        return cannotGrow(self) + "it has authentication enabled, so a join needs a verified certificate. Nothing was"
+                + " changed; give all instances https peer URLs, peer-trusted-ca-file and peer-client-cert-auth";
+    }
+
+    static String growthBesideData(LocalInstance self, Collection<String> holders) {
+        return cannotGrow(self) + "there is data at " + String.join(" and ", holders) + " too, and stores cannot be"
+                + " merged. Nothing was changed; stop the instances whose data is not wanted, move their data dirs"
+                + " away, and start all instances";
+    }
+
+    private static String cannotGrow(LocalInstance self) {
+        return "data dir " + self.config().storage().dataDir() + " holds a store that has run alone. It cannot become"
+                + " a cluster, since ";
+    }
+
+    static String growthWaits(Survey survey) {
+        return "all seeds, before its store becomes their cluster: " + describe(survey);
+    }
+
+    static String growthRemedy(Survey survey) {
+        return survey.silences().isEmpty() ? "" : START_SEEDS;
+    }
+
+    /** @param isPlain false if the autopilot has bootstrapped the store, which then has random ids */
+    static String loneStoreWithRecord(Member owner, LocalInstance self, boolean isPlain) {
+        Path record = self.config().storage().dataDir().resolve("member").resolve(DataDir.AUTOPILOT_RECORD);
+        return belongsTo(owner, self) + "it has run alone with the autopilot. To make it a cluster, "
+                + (isPlain
+                        ? "move the file " + record + " away, and start again"
+                        : "start it with its former settings, and save a snapshot with \"quoratectl snapshot save\" or"
+                                + " Maintenance.snapshot(). Then move the data dir away, and start all seeds with"
+                                + " initial-snapshot set to that file");
     }
 
     // ---------------------------------------------------------------- the other instances

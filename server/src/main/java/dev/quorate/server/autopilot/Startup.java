@@ -101,6 +101,7 @@ final class Startup implements AutoCloseable {
     private JoinDecision.Memory memory = JoinDecision.Memory.NONE;
     private long listenMillis; // when the peer port was opened, or the pending recovery began
     private boolean toldFounderEmpty; // during this round; guarded by this
+    private @Nullable Growth growth;
     private volatile @Nullable PendingRecovery recovery;
     private volatile LogEnd logEnd = LogEnd.UNREAD;
 
@@ -147,6 +148,9 @@ final class Startup implements AutoCloseable {
         if (recovery == null && self.isForcing()) {
             beginRecovery(Trigger.FLAG);
         }
+        if (self.stored() == null && !self.config().cluster().forceNew()) {
+            growth = Growth.begin(parts, files.hasFormat());
+        }
         files.read(false);
         if (recovery != null || self.stored() == null || (isWaiting() && !self.hasMoved())) {
             return listen();
@@ -191,7 +195,9 @@ final class Startup implements AutoCloseable {
     private CompletableFuture<?> endRound(Survey survey) {
         files.read(survey.areAllEmpty(self.now()));
         decide(survey);
-        if (recovery == null && isWaiting()) {
+        if (self.isGrowing()) {
+            return after(self.electionMillis() / 3, Phase.PAUSED);
+        } else if (recovery == null && isWaiting()) {
             ports.store().requests().pending().map(PendingRecovery::triggerOf).ifPresent(this::beginRecovery);
         }
         if (isWaiting()) {
@@ -232,7 +238,10 @@ final class Startup implements AutoCloseable {
 
     private synchronized void decide(Survey survey) {
         PendingRecovery pending = recovery;
-        if (pending == null) {
+        if (growth != null && self.isGrowing()) {
+            growth.decide(survey, calls.callers(CALLER_ELECTIONS), hasListened());
+            return;
+        } else if (pending == null) {
             decideJoin(survey);
             return;
         }

@@ -17,6 +17,7 @@ import dev.quorate.server.autopilot.state.Repair.Step;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.PeerConfig;
 import dev.quorate.server.feature.Actions;
 import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.runtime.MemberSettings;
@@ -43,7 +44,7 @@ import org.slf4j.Logger;
  *   <li>Giving up an id writes only the record. The data stays in place.
  *   <li>{@link #join} and {@link #enterFounding} move the old data aside by one rename, together with its record.
  *   <li>{@link #beginExport} may swap a copy with the data in place, and keeps both.
- *   <li>{@link #force} replaces the WAL by one that has all entries which the store has not made durable.
+ *   <li>{@link #force} and {@link #grow} replace the WAL by one with all entries that the store has not made durable.
  *   <li>{@link #restartLog} replaces the WAL only after {@link RepairSteps} has made all of it durable in the store.
  *   <li>{@link #settleOldData} deletes a copy only if {@link OldDataDecision} proves that the cluster has its writes.
  * </ul>
@@ -112,8 +113,21 @@ final class Steps {
         if (stored == null) {
             throw new AutopilotException(Sentences.damagedRecord(config, place));
         }
+        if (place == null && stored.stage() == Stage.MEMBER && !stored.name().equals(config.name())) {
+            refuseLoneStore(stored);
+        }
         checkName(stored.self());
         return stored;
+    }
+
+    /** Names the way to a cluster for a store that would grow, had it never run with the autopilot. */
+    private void refuseLoneStore(Instance stored) {
+        boolean hasDefaults = stored.name().equals(MemberConfig.DEFAULTS.name())
+                || stored.self().peerUrls().equals(PeerConfig.DEFAULTS.advertiseUrls());
+        SurvivorLog log = hasDefaults ? store.readLog() : null;
+        if (log != null && log.peerUrls().keySet().equals(Set.of(stored.id()))) {
+            throw new AutopilotException(Sentences.loneStoreWithRecord(stored.self(), self, log.isPlain()));
+        }
     }
 
     private void checkName(Member owner) {
@@ -188,8 +202,30 @@ final class Steps {
                 throw new AutopilotException(Sentences.otherUrls(row, self));
             }
         }
-        self.write(new Instance(
-                self.member(memberId), Stage.MEMBER, Lineage.of(clusterId), List.of(), false, "", false, Repair.NONE));
+        self.write(memberOf(memberId, Lineage.of(clusterId)));
+    }
+
+    private Instance memberOf(long memberId, Lineage lineage) {
+        return new Instance(self.member(memberId), Stage.MEMBER, lineage, List.of(), false, "", false, Repair.NONE);
+    }
+
+    // ---------------------------------------------------------------- growth
+
+    /** All plain stores have the same ids. This one reports random ones, so that two of them are unrelated. */
+    void beginGrowth() {
+        self.setGrowing(memberOf(nextId(), Lineage.of(nextId())));
+    }
+
+    /**
+     * Continues a plain store as the only voter of a new cluster. The lineage has no fork, since a fork would make
+     * every plain store look like an ancestor.
+     */
+    void grow(SurvivorLog log) {
+        Instance next = memberOf(log.memberId(), Lineage.of(nextId()));
+        store.timeline().set(store.timeline().get().forkAt(log.positionOf(log.lastIndex())));
+        store.replaceLog(next.encode(), log, log.wholeAlone(self.peerUrls()));
+        self.setStored(next);
+        actions.report(Actions.Kind.GROW, Long.toHexString(next.clusterId()), "all other seeds are empty");
     }
 
     // ---------------------------------------------------------------- bootstrap and join
@@ -275,7 +311,7 @@ final class Steps {
         Optional<String> earlier = corruptCopy();
         synchronized (self) {
             Instance own = self.stored();
-            if (own == null) {
+            if (own == null || self.isGrowing()) {
                 return cause;
             }
             boolean hasOtherSeed = new MemberSettings(0, 0, config).isReplaceable();

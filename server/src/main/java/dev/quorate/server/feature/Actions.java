@@ -21,6 +21,7 @@ public record Actions(Metrics metrics, @Nullable Audit audit) {
     /** The values of the label {@code action}, in lower case. */
     public enum Kind {
         FOUND,
+        GROW,
         FORCE,
         RESTORE,
         ADD,

@@ -37,8 +37,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules 1 to 7 of the autopilot (ADR 0041); see also {@link RecoveryRules}. They are checked at each event that could
- * break one, and use only what directories, logs, the network and clients show. No hash map or set here is iterated.
+ * Rules 1 to 7 of the autopilot (ADR 0041); see also {@link RecoveryRules} and {@link GrowthRules}. They are checked at
+ * each event that could break one, and use only what directories, logs, the network and clients show. No hash map or
+ * set here is iterated.
  */
 final class AutopilotRules implements Rules {
     private static final String ONE_DIRECTORY = "a member id belongs to one directory";
@@ -51,6 +52,7 @@ final class AutopilotRules implements Rules {
     private static final int WAIT_MILLIS = ELECTION_MILLIS * 5 / 2;
 
     final RecoveryRules recovery;
+    final GrowthRules growth;
     private final Set<ManualChange> manualChanges = new HashSet<>();
     private final ServerRules first = new ServerRules();
     private final List<Pod> pods;
@@ -80,6 +82,7 @@ final class AutopilotRules implements Rules {
         millis = world::millis;
         tally = world::count;
         recovery = new RecoveryRules(world, this);
+        growth = new GrowthRules(world, this);
     }
 
     @Override
@@ -108,8 +111,17 @@ final class AutopilotRules implements Rules {
         process.directory.hadToken |= process.pod.token.equals(Pod.TOKEN);
     }
 
+    /** Lets the ids of a plain store stand for its directory and its history. */
+    void assignIds(InstanceDirectory directory, ClusterHistory history) {
+        Data data = Objects.requireNonNull(directory.data);
+        directories.put(data.memberId(), directory);
+        logs.put(data.memberId(), data);
+        clusters.put(data.clusterId(), history);
+    }
+
     void stores(InstanceProcess process, Instance next) {
         InstanceDirectory directory = process.directory;
+        require(!directory.isPlain(), GrowthRules.WAITS, process);
         require(directories.computeIfAbsent(next.id(), id -> directory) == directory, ONE_DIRECTORY, process);
         boolean keepsCluster = directory.clusterId() == 0
                 || (next.clusterId() == 0 && directory.export != null)
@@ -140,7 +152,7 @@ final class AutopilotRules implements Rules {
         }
     }
 
-    /** Called when a forced recovery starts a history. */
+    /** Called when a forced recovery or a growth starts a history. */
     void forked(Data old, Data next, long appliedIndex, List<Write> kept) {
         ClusterHistory history = new ClusterHistory(next.clusterId(), cluster(old.clusterId()), appliedIndex, kept);
         if (old.log().lastIndex() < history.lastFounderIndex) { // a torn first write has left only some founders
@@ -246,7 +258,10 @@ final class AutopilotRules implements Rules {
     /** Called when an instance sends its record. */
     Instance tells(InstanceProcess process, Bytes report) {
         Instance told = Report.decode(report).instance();
-        require(directories.get(told.id()) == process.directory, "an id is stored before it is sent", process);
+        require(
+                directories.get(told.id()) == process.directory || process.directory.isPlain(),
+                "an id is stored before it is sent",
+                process);
         require(told.stage() != Stage.EMPTY || process.directory.isEmpty(), FOUNDING, "it is not empty", process);
         return told;
     }
@@ -255,6 +270,7 @@ final class AutopilotRules implements Rules {
     Runnable answers(InstanceProcess process, Bytes report, InstanceProcess asking) {
         Instance told = tells(process, report);
         return () -> {
+            growth.hears(asking, told, true);
             if (told.stage() == Stage.EMPTY) {
                 emptyAnswers.computeIfAbsent(asking, none -> new HashSet<>()).add(told.id());
             }
@@ -436,7 +452,7 @@ final class AutopilotRules implements Rules {
         ClusterHistory cluster = cluster(header.clusterId());
         cluster.revision = Math.max(cluster.revision, header.revision());
         ClusterHistory root = cluster.root();
-        if (!served.contains(root)) {
+        if (!served.contains(root) && !process.pod.plain) {
             for (ClusterHistory other : served) {
                 Pod survivor = survivorOf(other.number < root.number ? other : root);
                 require(survivor == null, ONE_HISTORY, process, "survivor " + survivor);

@@ -42,11 +42,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deterministic simulation of instances with the autopilot, on one thread and from one seed. They found, join and
  * repair a cluster under writes, {@link AutopilotFaults} and an {@link AutopilotOperator}, while {@link AutopilotRules}
- * watch.
+ * watch. Each fourth seed begins with an {@link AutopilotGrowth}.
  *
  * <p>When the faults have ended, a cluster whose majority has survived must become whole without an operator, and any
  * other when the operator follows the reported remedies.
@@ -85,6 +86,11 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         PARTITION,
         DELAY,
         FOUNDED,
+        GROWN,
+        SECOND_PLAIN_STORE,
+        PLAIN_STORE_COPIED,
+        PLAIN_STORE_REOPENED,
+        STALE_PLAIN_STORE,
         STARTED_AFRESH,
         ADMITTED,
         PROMOTED,
@@ -133,6 +139,8 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     private final Tally<Kind> counts = new Tally<>(Kind.class);
     private final List<Planned> planned = new ArrayList<>();
     private final Path folder;
+    private final boolean grows;
+    private @Nullable AutopilotGrowth growth; // until the cluster is whole
     private long millis;
     private long events;
     private long leaderMillis; // when there last was a leader
@@ -150,6 +158,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        grows = seed % 4 == 0;
         limits = LogLimits.of(dice(4) == 0 ? 20 : 10_000, 10, 1L << 30);
         int voters = SEED_COUNTS[dice(SEED_COUNTS.length)];
         int all = voters + dice(3);
@@ -173,23 +182,25 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     }
 
     MemberConfig configOf(Pod pod) {
+        MemberConfig plain = MemberConfig.DEFAULTS
+                .withConsensus(consensus ->
+                        consensus.withHeartbeatMillis(ELECTION_MILLIS / 10).withElectionMillis(ELECTION_MILLIS))
+                .withService(service -> service.withQuotaBytes(-1));
+        if (pod.plain) {
+            return plain;
+        }
         AutopilotConfig autopilot =
                 AutopilotConfig.DEFAULTS.withEnabled(true).withRemoveAfter(Duration.ofMillis(REMOVE_AFTER_MILLIS));
-        return MemberConfig.DEFAULTS
-                .withName(pod.name)
+        return plain.withName(pod.name)
                 .withCluster(cluster -> cluster.withInitialMembers(Optional.of(pod.seeds))
                         .withToken(pod.token)
                         .withForceNew(pod.force)
                         .withAutopilot(autopilot))
-                .withPeers(peers -> peers.withAdvertiseUrls(List.of(pod.url)).withListenUrls(List.of(pod.url)))
-                .withConsensus(consensus ->
-                        consensus.withHeartbeatMillis(ELECTION_MILLIS / 10).withElectionMillis(ELECTION_MILLIS))
-                .withService(service -> service.withQuotaBytes(-1));
+                .withPeers(peers -> peers.withAdvertiseUrls(List.of(pod.url)).withListenUrls(List.of(pod.url)));
     }
 
-    Data newData(Instance stored) {
-        return new Data(
-                stored.id(), stored.clusterId(), new SimulatedDisk(stored.id()), new SimulatedStorage(), newFolder());
+    Data newData(long memberId, long clusterId) {
+        return new Data(memberId, clusterId, new SimulatedDisk(memberId), new SimulatedStorage(), newFolder());
     }
 
     Path newFolder() {
@@ -211,6 +222,10 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
 
     boolean isQuiet() {
         return quiet;
+    }
+
+    void setQuiet(boolean next) {
+        quiet = next;
     }
 
     long millis() {
@@ -276,6 +291,8 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         kill(pod);
         if (cause instanceof MemberRemovedException) {
             count(Kind.STOPPED_AS_REMOVED);
+        } else if (growth != null) {
+            growth.stopped(process, cause);
         } else if (cause instanceof RestartException) {
             pod.startMillis = millis;
             if (FailureText.of(cause).contains("corrupt")) {
@@ -306,7 +323,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
             count(Kind.FORCE_REFUSED);
             pod.directory.refusedForce = quiet;
             pod.force = false; // as its message advises
-        } else if (cause instanceof AutopilotException && counts.of(Kind.FOUNDED) > 1) {
+        } else if (cause instanceof AutopilotException && counts.of(Kind.FOUNDED) + counts.of(Kind.GROWN) > 1) {
             count(Kind.OTHER_CLUSTER_MET);
             rules.metOtherCluster();
             if (!pod.seed) {
@@ -334,7 +351,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         if (process.directory.export != null) {
             count(Kind.EXPORTED);
         }
-        if (!quiet) {
+        if (!quiet && growth == null) {
             faults.aimAt(process);
         }
     }
@@ -379,7 +396,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
 
     // ---------------------------------------------------------------- clients
 
-    private CompletableFuture<?> write(InstanceProcess process) {
+    CompletableFuture<?> write(InstanceProcess process) {
         Bytes key = Bytes.utf8("k" + numbers++ + ";");
         long floor = rules.cluster(process.clusterId).revision;
         return request(
@@ -422,7 +439,15 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
 
     /** Runs a number of events with faults, then ends the faults and checks that the cluster recovers. */
     void run(int count) {
-        while (events < count && millis < 2L * count) {
+        if (grows) {
+            growth = new AutopilotGrowth(this);
+            growth.run();
+            growth = null;
+            quiet = false;
+        }
+        long lastEvent = events + count;
+        long endMillis = millis + 2L * count;
+        while (events < lastEvent && millis < endMillis) {
             faults.step();
             operator.step();
             useAnyInstance();
@@ -456,7 +481,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         }
     }
 
-    private void checkAllWrites() {
+    void checkAllWrites() {
         List<InstanceProcess> all =
                 pods.stream().map(pod -> Objects.requireNonNull(pod.process)).toList();
         repeat("a write succeeds after the faults", () -> write(all.get(dice(all.size()))));

@@ -79,6 +79,11 @@ final class InstanceDirectory {
         return written == null ? 0 : written.clusterId();
     }
 
+    /** Returns whether it has a store that has never run with the autopilot. */
+    boolean isPlain() {
+        return data != null && data.clusterId() == GrowthRules.CLUSTER_ID;
+    }
+
     boolean isMarked() {
         return written != null && written.isMarkedCorrupt();
     }

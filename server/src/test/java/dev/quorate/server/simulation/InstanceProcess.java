@@ -41,6 +41,7 @@ import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
 import dev.quorate.server.feature.Actions;
+import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.raft.MemberAssembly;
 import dev.quorate.server.raft.SurvivorLog;
@@ -116,6 +117,10 @@ final class InstanceProcess extends SimulatedProcess {
     }
 
     void start() {
+        if (pod.plain) {
+            boot(List.of(), new Host(null), () -> {});
+            return;
+        }
         rules.recovery.observe(this);
         Autopilot.SnapshotFiles files = new Autopilot.SnapshotFiles(
                 FORMAT,
@@ -189,15 +194,27 @@ final class InstanceProcess extends SimulatedProcess {
     }
 
     private void boot(Autopilot autopilot) {
-        Instance stored = Objects.requireNonNull(autopilot.record());
-        SimulatedStartup.Started started = SimulatedStartup.run(config, autopilot, new Host(stored));
+        rules.require(!directory.isPlain(), GrowthRules.WAITS, this);
+        boot(List.of(autopilot), new Host(Objects.requireNonNull(autopilot.record())), autopilot::ready);
+    }
+
+    private void boot(List<MemberFeature> features, Host host, Runnable whenReady) {
+        SimulatedStartup.Started started = SimulatedStartup.run(config, features, host);
         node = started.node();
         member = started.member();
         after(started.published(), () -> {
             ready = true;
             rules.isReady(this);
-            autopilot.ready();
+            whenReady.run();
         });
+    }
+
+    /** Returns the store and the log, which get the ids of the record if they are new. */
+    private Data dataInPlace() {
+        if (directory.data == null) {
+            directory.data = world.newData(directory.memberId(), directory.clusterId());
+        }
+        return directory.data;
     }
 
     private Environment environment() {
@@ -349,13 +366,12 @@ final class InstanceProcess extends SimulatedProcess {
 
     /** The disk, the peer port and the threads of a member that starts. */
     private final class Host implements SimulatedStartup.Host {
-        private final Instance record;
+        private final @Nullable Instance record; // null with the plain settings
         private final Data data;
 
-        Host(Instance record) {
+        Host(@Nullable Instance record) {
             this.record = record;
-            data = directory.data == null ? world.newData(record) : directory.data;
-            directory.data = data;
+            data = dataInPlace();
         }
 
         @Override
@@ -397,7 +413,7 @@ final class InstanceProcess extends SimulatedProcess {
             }
             rules.startsRaft(InstanceProcess.this, data);
             boolean blank = data.log().lastIndex() == 0 && data.log().state().equals(HardState.EMPTY);
-            if (blank && pod.seed && !record.founder()) {
+            if (blank && pod.seed && record != null && !record.founder()) {
                 stalledMillis = world.millis() + world.drawStallMillis();
             }
             return new SimulatedLog(InstanceProcess.this, data.log(), world, rules.ofLog(InstanceProcess.this));
@@ -514,9 +530,8 @@ final class InstanceProcess extends SimulatedProcess {
         @Override
         public <T> T withStore(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work) {
             verifyChecksums();
-            Instance stored = Objects.requireNonNull(directory.written);
-            Data data = directory.data == null ? world.newData(stored) : directory.data;
-            directory.data = data;
+            Instance stored = directory.written;
+            Data data = dataInPlace();
             SimulatedDisk disk = data.log();
             SimulatedEngine engine = new SimulatedEngine(InstanceProcess.this, data.store());
             ReceivedSnapshots.in(data.snapshots(), FORMAT).recover(engine, disk.mark());
@@ -527,7 +542,8 @@ final class InstanceProcess extends SimulatedProcess {
                     new StoredLog(disk.state(), disk.mark(), disk.entries()),
                     StoreReplacement.storedIndex(engine),
                     Membership.restore(engine));
-            T result = work.apply(engine, stored.repair().step() == Repair.Step.RESTORE ? null : log);
+            boolean restores = stored != null && stored.repair().step() == Repair.Step.RESTORE;
+            T result = work.apply(engine, restores ? null : log);
             data.store().crash(world); // what was not flushed may be lost
             return result;
         }
@@ -581,7 +597,9 @@ final class InstanceProcess extends SimulatedProcess {
                 log.entries().forEach(entry -> disk.put(entry, rules));
                 disk.put(log.state(), rules);
                 Data data = new Data(next.id(), next.clusterId(), disk, before.store(), before.snapshots());
-                if (before.clusterId() == next.clusterId()) {
+                if (directory.isPlain()) {
+                    rules.growth.grows(InstanceProcess.this, before, data, next, old.applied());
+                } else if (before.clusterId() == next.clusterId()) {
                     rules.restartsLog(InstanceProcess.this, before, data, next);
                 } else {
                     rules.recovery.forces(InstanceProcess.this, before, data, old.applied());

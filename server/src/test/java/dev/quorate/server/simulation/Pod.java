@@ -26,6 +26,7 @@ final class Pod {
     long repairMillis = Long.MAX_VALUE; // end of a wrong token, a wrong directory, or of the whole surplus pod
     long calledMillis; // when the autopilot last sent a call to it
     boolean surplus; // another pod has its name
+    boolean plain; // starts without any settings
     boolean force; // starts with force-new-cluster
     boolean restores; // starts with its backups as initial-snapshot
 

@@ -240,6 +240,7 @@ final class RecoveryRules {
 
     /** Called when a call of the autopilot arrives. */
     void called(InstanceProcess process, InstanceProcess caller, Instance told) {
+        rules.growth.hears(process, told, false);
         boolean hasData = told.stage() == Stage.MEMBER || told.stage() == Stage.REJOINING;
         if (hasData && caller.pod.token.equals(process.pod.token)) {
             dataCallMillis.put(process, world.millis());

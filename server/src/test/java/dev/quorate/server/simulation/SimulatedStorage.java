@@ -70,6 +70,13 @@ final class SimulatedStorage {
         return own;
     }
 
+    /** Returns another disk with the durable rows of this one. */
+    SimulatedStorage copy() {
+        SimulatedStorage copy = new SimulatedStorage();
+        copy.durable = open();
+        return copy;
+    }
+
     void add(WriteBatch batch, long mark) {
         WriteBatch copy = new WriteBatch();
         batch.forEach(new WriteBatch.Visitor() {

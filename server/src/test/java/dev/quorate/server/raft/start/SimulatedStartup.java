@@ -7,9 +7,9 @@ import dev.quorate.raft.node.RaftNode;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.app.Member;
-import dev.quorate.server.autopilot.Autopilot;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.Volume;
+import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.feature.RestoredMember;
 import dev.quorate.server.raft.MemberAssembly;
 import dev.quorate.server.raft.RaftBootstrap;
@@ -43,11 +43,10 @@ public final class SimulatedStartup {
     /** A member whose Raft node runs, and the future that completes when it may serve. */
     public record Started(Member member, RaftNode node, CompletableFuture<?> published) {}
 
-    /** Starts a member whose autopilot has found its cluster. */
-    public static Started run(MemberConfig config, Autopilot autopilot, Host host) {
+    /** Starts a member whose autopilot has found its cluster, or one without features that runs alone. */
+    public static Started run(MemberConfig config, List<MemberFeature> features, Host host) {
         try {
-            StartupSequence.Started started =
-                    StartupSequence.run(config, List.of(autopilot), new Adapter(config, host));
+            StartupSequence.Started started = StartupSequence.run(config, features, new Adapter(config, host));
             return new Started(started.member(), started.node(), started.join());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -69,7 +68,7 @@ public final class SimulatedStartup {
 
         @Override
         public ClusterBootstrap findCluster() {
-            throw new IllegalStateException("the autopilot finds the cluster");
+            return ClusterBootstrap.ofNew(config);
         }
 
         @Override

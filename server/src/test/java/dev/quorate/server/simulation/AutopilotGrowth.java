@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.simulation;
+
+import static dev.quorate.server.simulation.AutopilotSimulation.ELECTION_MILLIS;
+
+import dev.quorate.api.text.FailureText;
+import dev.quorate.raft.simulation.SimulatedDisk;
+import dev.quorate.server.simulation.AutopilotSimulation.Kind;
+import dev.quorate.server.simulation.InstanceDirectory.Data;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Begins a simulation with a plain store, which becomes the cluster under kills and network faults. Other instances may
+ * have a plain store of their own, or a copy. The operator sometimes goes back to the plain settings.
+ */
+final class AutopilotGrowth {
+    private final AutopilotSimulation world;
+    private final AutopilotRules rules;
+    private final List<Pod> pods;
+    private final List<Pod> seeds;
+    private final Pod holder;
+    private final List<Pod> rivals = new ArrayList<>(); // their data is not wanted
+    private final List<Pod> refused = new ArrayList<>();
+
+    AutopilotGrowth(AutopilotSimulation world) {
+        this.world = world;
+        rules = world.rules;
+        pods = world.pods;
+        seeds = pods.stream().filter(pod -> pod.seed).toList();
+        holder = seeds.get(world.dice(seeds.size()));
+    }
+
+    /** Ends with a whole cluster that has all writes of the wanted store. */
+    void run() {
+        pods.forEach(world::stop);
+        usePlain(holder);
+        InstanceDirectory stale = copyOf(holder, holder);
+        if (world.dice(2) == 0) {
+            pods.stream().filter(pod -> pod != holder && world.dice(2) == 0).forEach(this::addRival);
+        }
+        pods.forEach(pod -> pod.startMillis = world.millis() + world.dice(10 * ELECTION_MILLIS));
+        disturb();
+        if (!rivals.isEmpty()) {
+            boolean blocks = rivals.stream().anyMatch(pod -> pod.seed);
+            world.awaitUnderLoad(
+                    "each start beside other data fails",
+                    () -> refused.containsAll(rivals) && (!blocks || refused.contains(holder)));
+            rivals.forEach(world::wipe); // as the message advises
+            disturb();
+        }
+        awaitCluster();
+        if (seeds.size() > 1 && world.dice(2) == 0) {
+            startStaleCopy(stale);
+            awaitCluster();
+        }
+    }
+
+    private void addRival(Pod pod) {
+        rivals.add(pod);
+        if (world.dice(2) == 0) {
+            pod.directory = copyOf(holder, pod);
+            world.count(Kind.PLAIN_STORE_COPIED);
+        } else {
+            usePlain(pod);
+            world.count(Kind.SECOND_PLAIN_STORE);
+        }
+    }
+
+    /** Runs the store of a pod with the plain settings, and kills it while it is written to. */
+    private void usePlain(Pod pod) {
+        world.kill(pod);
+        if (pod.directory.data == null) {
+            pod.directory.data = world.newData(GrowthRules.MEMBER_ID, GrowthRules.CLUSTER_ID);
+        }
+        ClusterHistory history = rules.growth.select(pod.directory);
+        int writes = history.confirmed.size() + 1 + world.dice(30);
+        pod.plain = true;
+        world.awaitUnderLoad("a store that has not grown opens with the plain settings", () -> {
+            if (pod.process != null && pod.process.ready && world.dice(4) == 0) {
+                world.write(pod.process);
+            }
+            return history.confirmed.size() >= writes;
+        });
+        world.stop(pod);
+        pod.plain = false;
+    }
+
+    private InstanceDirectory copyOf(Pod source, Pod target) {
+        Data data = Objects.requireNonNull(source.directory.data);
+        SimulatedDisk log = new SimulatedDisk(data.memberId(), data.log().mark());
+        data.log().entries().forEach(entry -> log.put(entry, rules));
+        log.put(data.log().state(), rules);
+        InstanceDirectory copy = new InstanceDirectory(target.name);
+        copy.data =
+                new Data(data.memberId(), data.clusterId(), log, data.store().copy(), world.newFolder());
+        return copy;
+    }
+
+    /** Runs faults that lose no directory, and ends them. */
+    private void disturb() {
+        world.setQuiet(false);
+        for (int faults = world.dice(16); faults > 0; faults--) {
+            Pod pod = world.dice(2) == 0 ? holder : pods.get(world.dice(pods.size()));
+            switch (world.dice(10)) {
+                case 0 -> world.kill(pod);
+                case 1, 2, 3 -> {
+                    if (pod.process != null) {
+                        pod.process.crashIn(1 + world.dice(6));
+                    }
+                }
+                case 4 -> world.faults.isolate(pod, 0);
+                case 5 -> world.network.delay(5 + world.dice(50));
+                case 6 -> goBack();
+                default -> world.network.heal();
+            }
+            world.pause(world.dice(4));
+        }
+        world.faults.end();
+        world.setQuiet(true);
+    }
+
+    private void goBack() {
+        if (holder.directory.isPlain()) {
+            usePlain(holder);
+            holder.startMillis = 0;
+            world.count(Kind.PLAIN_STORE_REOPENED);
+        }
+    }
+
+    private void awaitCluster() {
+        world.awaitUnderLoad("a plain store becomes a whole cluster", world::isWhole);
+        world.checkAllWrites();
+    }
+
+    /** Puts a copy from before the growth in the place of the seed that has grown, for a while. */
+    private void startStaleCopy(InstanceDirectory stale) {
+        InstanceDirectory own = holder.directory;
+        world.kill(holder);
+        holder.directory = stale;
+        refused.clear();
+        world.awaitUnderLoad("each start beside other data fails", () -> refused.contains(holder));
+        world.pause(world.dice(16));
+        world.kill(holder);
+        holder.directory = own;
+        world.count(Kind.STALE_PLAIN_STORE);
+    }
+
+    /** Called when a process has ended by itself. */
+    void stopped(InstanceProcess process, Throwable cause) {
+        String text = FailureText.of(cause);
+        boolean hasReason = !rivals.isEmpty() || (world.tally().of(Kind.GROWN) > 0 && process.directory.isPlain());
+        rules.require(process.node == null, "no plain store stops a running member", process, cause);
+        rules.require(
+                hasReason && (text.contains("has run alone") || text.contains("different clusters")),
+                "no instance fails without a reason",
+                process,
+                cause);
+        refused.add(process.pod);
+    }
+}
