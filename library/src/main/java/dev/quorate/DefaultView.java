@@ -42,7 +42,7 @@ final class DefaultView implements View {
                 PageSizes.KEYS_MAX,
                 log,
                 (events, revision) -> listening.deliver(events, false));
-        listening.attach(copy.started(), copy.ended(), copy::close);
+        listening.attach(copy.started(), copy::ended, copy::close, copy::recover);
         listening.awaitStart(copy.started(), copy::listedKeys);
         View view = new DefaultView(copy, listening, assigned);
         if (!listener.equals(Listening.NO_LISTENER)) {

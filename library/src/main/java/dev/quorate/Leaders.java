@@ -72,7 +72,7 @@ final class Leaders {
                 PageSizes.KEYS_MAX,
                 log,
                 (events, revision) -> started.thenCompose(leaders::report));
-        listening.attach(queue.started(), queue.ended(), queue::close);
+        listening.attach(queue.started(), queue::ended, queue::close, queue::recover);
         listening.awaitStart(queue.started(), queue::listedKeys);
         started.complete(queue);
         leaders.report(queue); // a first list without keys has no events

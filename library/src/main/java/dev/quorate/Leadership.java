@@ -18,7 +18,7 @@ final class Leadership implements Subscription, Tracked {
     private @Nullable Term term; // guarded by this, like the next field
     private boolean closing;
 
-    private record Term(Thread thread, CompletableFuture<Void> returned) {}
+    private record Term(Thread thread, CompletableFuture<Void> returned, Claim claim) {}
 
     private Leadership(Context context, Bytes name, LeaderTask task) {
         this.name = name.toUtf8();
@@ -46,9 +46,10 @@ final class Leadership implements Subscription, Tracked {
         Thread thread = new Thread(null, () -> run(claim, returned), "quorate-leader-" + name, 0, false);
         thread.setDaemon(true);
         thread.setContextClassLoader(loader);
-        thread.start();
-        term = new Term(thread, returned);
+        Term next = new Term(thread, returned, claim);
         var unused = claim.lost().thenRun(thread::interrupt);
+        thread.start(); // last, so that no lack of memory leaves a task that cannot be stopped
+        term = next;
         return returned;
     }
 
@@ -73,6 +74,13 @@ final class Leadership implements Subscription, Tracked {
     /** Returns the latest term, unless its own task asks. */
     private synchronized @Nullable Term termOfOtherThread() {
         return term == null || term.thread.equals(Thread.currentThread()) ? null : term;
+    }
+
+    @Override
+    public synchronized void recover() {
+        if (term != null && term.claim.wasLost()) {
+            term.thread.interrupt();
+        }
     }
 
     @Override

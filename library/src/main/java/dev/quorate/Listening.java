@@ -7,6 +7,7 @@ import dev.quorate.api.model.Event;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.recipe.ChangeFeed;
+import dev.quorate.recipe.FullHeap;
 import dev.quorate.recipe.HistoryCompacted;
 import dev.quorate.recipe.HistoryReplaced;
 import dev.quorate.recipe.WorkLog;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The user's side of a watch or a view: calls the listener on the executor, and reports the end there. Thread-safe. */
@@ -33,6 +35,8 @@ final class Listening implements Subscription, Tracked {
     private final WorkLog log;
     private final CompletionStage<?> firstCall;
     private volatile @Nullable Thread caller;
+    private volatile @Nullable Throwable thrown; // by the listener
+    private volatile Runnable recovery = () -> {};
 
     /**
      * Creates it.
@@ -62,15 +66,44 @@ final class Listening implements Subscription, Tracked {
                 fromRevision,
                 log,
                 (events, revision) -> listening.deliver(events, true));
-        listening.attach(feed.started(), feed.ended(), feed::close);
+        listening.attach(feed.started(), feed::ended, feed::close, feed::recover);
         listening.awaitStart(feed.started(), () -> 0);
         return listening;
     }
 
     /** Makes this subscription and its recipe end together. A failure to start is thrown instead of logged. */
-    void attach(CompletionStage<Void> started, CompletionStage<Void> recipeEnded, Runnable closeRecipe) {
+    void attach(
+            CompletionStage<Void> started,
+            Supplier<CompletionStage<Void>> recipeEnded,
+            Runnable closeRecipe,
+            Runnable recoverRecipe) {
         var unused = stopped.thenRun(closeRecipe);
-        var unusedToo = recipeEnded.whenComplete((closed, failure) -> {
+        endWith(started, recipeEnded.get());
+        recovery = () -> {
+            if (stopped.isDone()) {
+                closeRecipe.run();
+            } else if (recipeEnded.get().toCompletableFuture().isDone()) {
+                endWith(started, recipeEnded.get());
+            } else {
+                recoverRecipe.run();
+            }
+        };
+    }
+
+    @Override
+    public void recover() {
+        Throwable cause = thrown;
+        if (cause != null) {
+            endForListener(cause);
+        }
+        recovery.run();
+        if (stopped.isDone()) {
+            announceEnd(stopped.join().orElse(null));
+        }
+    }
+
+    private void endWith(CompletionStage<Void> started, CompletionStage<Void> recipeEnded) {
+        var unused = recipeEnded.whenComplete((closed, failure) -> {
             Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
             if (cause == null) {
                 close();
@@ -140,10 +173,16 @@ final class Listening implements Subscription, Tracked {
                 }
             }
         } catch (Throwable e) { // also a checked exception of another JVM language
-            end(e, () -> log.warn("has ended, because its listener has thrown an exception", e));
+            thrown = e;
+            FullHeap.note(e);
+            endForListener(e);
         } finally {
             caller = null;
         }
+    }
+
+    private void endForListener(Throwable cause) {
+        end(cause, () -> log.warn("has ended, because its listener has thrown an exception", cause));
     }
 
     boolean isListenerThread() {
@@ -160,16 +199,20 @@ final class Listening implements Subscription, Tracked {
 
     private void end(@Nullable Throwable cause, Runnable report) {
         if (stopped.complete(Optional.ofNullable(cause))) {
-            context.untrack(this);
             report.run();
-            context.executor().execute(() -> {
-                if (cause == null) {
-                    ended.complete(null);
-                } else {
-                    ended.completeExceptionally(cause);
-                }
-            });
+            announceEnd(cause);
         }
+    }
+
+    private void announceEnd(@Nullable Throwable cause) {
+        context.executor().execute(() -> {
+            if (cause == null) {
+                ended.complete(null);
+            } else {
+                ended.completeExceptionally(cause);
+            }
+        });
+        context.untrack(this); // last, so that a recovery can repeat this
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.Claims;
+import dev.quorate.recipe.FullHeap;
 import dev.quorate.recipe.StandingClaim;
 import dev.quorate.recipe.WorkLog;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ final class Tenure implements Tracked {
     final Context context;
     final Claims claims;
     final WorkLog log;
+    private volatile boolean ending;
 
     /** Creates it; {@link #begin} must follow. The kind and the name are the subject in the log. */
     Tenure(Context context, String kind, Bytes name) {
@@ -34,6 +36,14 @@ final class Tenure implements Tracked {
     }
 
     @Override
+    public void recover() {
+        if (ending) {
+            end(0);
+        }
+        claims.recover();
+    }
+
+    @Override
     public void release() {
         end(0);
     }
@@ -46,8 +56,14 @@ final class Tenure implements Tracked {
 
     /** Ends the claims, and waits some time for their revocations. Those go on until the context is closed. */
     void end(long waitNanos) {
-        CompletableFuture<Void> revoked = claims.close().whenComplete((done, failure) -> context.untrack(this));
-        context.client().cleanup.await(revoked, waitNanos);
+        ending = true;
+        try {
+            CompletableFuture<Void> revoked = claims.close().whenComplete((done, failure) -> context.untrack(this));
+            context.client().cleanup.await(revoked, waitNanos);
+        } catch (OutOfMemoryError e) {
+            FullHeap.note(e);
+            throw e;
+        }
     }
 
     /** Ends the claims, and waits for the time limit at most. */

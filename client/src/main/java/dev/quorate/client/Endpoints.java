@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.client.channel.Channel;
+import dev.quorate.recipe.FullHeap;
 import dev.quorate.recipe.Scheduler;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -186,6 +187,20 @@ final class Endpoints implements Consumer<Endpoint> {
             return "";
         }
         return lastOutage.isEmpty() ? race.describe() : lastOutage;
+    }
+
+    /** Gives up the connections, and the attempts to connect; see {@link FullHeap}. */
+    void recover() {
+        Race last;
+        synchronized (this) {
+            last = race;
+        }
+        for (Endpoint endpoint : open) {
+            endpoint.suspect(endpoint.generation(), scheduler.nanos());
+        }
+        if (last != null) {
+            last.winner.completeExceptionally(FullHeap.failure());
+        }
     }
 
     void close() {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.guest;
 
+import dev.quorate.recipe.FullHeap;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -30,13 +31,23 @@ final class CallbackThreads implements Executor {
         wake();
     }
 
-    private void wake() {
+    /** Makes sure that a thread takes the waiting tasks. Without memory, they wait for the next call. */
+    void wake() {
         if (!tasks.isEmpty() && waking.compareAndSet(false, true)) {
             try {
-                pool.execute(this::work);
-            } catch (RejectedExecutionException released) {
-                daemon(this::work).start();
+                startWorker();
+            } catch (OutOfMemoryError e) {
+                waking.set(false);
+                FullHeap.note(e);
             }
+        }
+    }
+
+    private void startWorker() {
+        try {
+            pool.execute(this::work);
+        } catch (RejectedExecutionException released) {
+            daemon(this::work).start();
         }
     }
 

@@ -29,7 +29,17 @@ final class SerialCallbacks implements Executor {
             }
             running = true;
         }
-        executor.execute(this::drain);
+        try {
+            executor.execute(this::drain);
+        } catch (OutOfMemoryError e) {
+            pause();
+            throw e;
+        }
+    }
+
+    /** Leaves the waiting callbacks to the next call of {@link #execute}. */
+    private synchronized void pause() {
+        running = false;
     }
 
     /** Runs the first action of a subscription, and then the callbacks that it has caused, on the current thread. */
@@ -46,6 +56,15 @@ final class SerialCallbacks implements Executor {
     }
 
     private void drain() {
+        try {
+            runAll();
+        } catch (OutOfMemoryError e) { // while it has reported a failure
+            pause();
+            throw e;
+        }
+    }
+
+    private void runAll() {
         for (Runnable task = next(); task != null; task = next()) {
             try {
                 task.run();

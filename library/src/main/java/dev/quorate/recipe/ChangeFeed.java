@@ -37,7 +37,7 @@ public final class ChangeFeed implements AutoCloseable {
     private final Listener listener;
     private final WorkLog log;
     private final @Nullable Copy copy;
-    private final Steps steps = new Steps(this::end);
+    private final Steps steps = new Steps(this::crash);
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -45,7 +45,9 @@ public final class ChangeFeed implements AutoCloseable {
     private @Nullable WatchStream stream;
     private boolean created;
     private boolean remote;
-    private boolean paused; // for the listener or a check
+    private boolean delivering; // the listener has yet to take the changes before the next revision
+    private boolean checking;
+    private long checks; // the outcome of an earlier one is outdated
     private boolean silent; // since the last idle progress request
     private @Nullable HistoryMark mark; // null until the first creation, unless a list came before
     private long nextRevision; // 0 until the first creation, for changes from now on
@@ -159,7 +161,7 @@ public final class ChangeFeed implements AutoCloseable {
     }
 
     private void pull() {
-        while (stream != null && !paused) {
+        while (stream != null && !isPaused()) {
             WatchResponse response = stream.poll();
             if (response == null) {
                 return;
@@ -197,32 +199,63 @@ public final class ChangeFeed implements AutoCloseable {
 
     /** Pauses until the store has confirmed the history. */
     private void check(int attempts) {
-        paused = true;
+        checking = true;
         if (ended.isDone()) {
             return;
         }
-        var unused = (copy == null ? Objects.requireNonNull(mark).check(services.kv(), range) : copy.check())
-                .whenComplete((same, failure) -> steps.execute(() -> {
-                    if (ended.isDone()) {
-                        return;
-                    } else if (failure == null) {
-                        log.succeeded();
-                        resume();
-                    } else if (remote
-                            ? Transients.ofCheck(failure)
-                            : Transients.ofWatch(EtcdException.causeOf(failure))) {
-                        log.failed(failure);
-                        retry = scheduler.schedule(
-                                () -> steps.execute(() -> check(attempts + 1)), Transients.watchPauseNanos(attempts));
-                    } else {
-                        end(EtcdException.causeOf(failure));
+        long check = ++checks;
+        steps.when(
+                copy == null ? Objects.requireNonNull(mark).check(services.kv(), range) : copy.check(),
+                (same, failure) -> {
+                    if (!ended.isDone() && check == checks) {
+                        onChecked(failure, attempts);
                     }
-                }));
+                });
     }
 
-    private void resume() {
-        paused = false;
+    private void onChecked(@Nullable Throwable failure, int attempts) {
+        if (failure == null) {
+            log.succeeded();
+            checking = false;
+            pull();
+        } else if (remote ? Transients.ofCheck(failure) : Transients.ofWatch(EtcdException.causeOf(failure))) {
+            log.failed(failure);
+            retry = scheduler.schedule(
+                    () -> steps.execute(() -> check(attempts + 1)), Transients.watchPauseNanos(attempts));
+        } else {
+            crash(EtcdException.causeOf(failure));
+        }
+    }
+
+    private boolean isPaused() {
+        return delivering || checking;
+    }
+
+    private void onDelivered() {
+        delivering = false;
         pull();
+    }
+
+    /** Creates the watcher again; see {@link FullHeap}. */
+    public void recover() {
+        steps.execute(() -> {
+            closeStream();
+            retry.cancel(false);
+            checks++;
+            checking = false;
+            failures++; // the new watcher checks the history
+            open();
+        });
+    }
+
+    /** After a lack of memory, the watch continues, unless its listener may have missed a change. */
+    private void crash(Throwable cause) {
+        if (FullHeap.note(cause) && !delivering) {
+            closeStream();
+            later(this::recover, IDLE_PROGRESS_NANOS);
+        } else {
+            end(cause);
+        }
     }
 
     private void deliver(WatchResponse response) {
@@ -243,10 +276,10 @@ public final class ChangeFeed implements AutoCloseable {
             copy.onCurrent();
         }
         if (revision >= nextRevision) {
-            nextRevision = revision + 1;
             mark = seen.after(events, revision);
-            paused = true;
-            steps.after(listener.onChanges(events, revision), this::resume);
+            nextRevision = revision + 1;
+            delivering = true;
+            steps.after(listener.onChanges(events, revision), this::onDelivered);
         }
     }
 
@@ -256,7 +289,7 @@ public final class ChangeFeed implements AutoCloseable {
             return;
         }
         boolean idle = nextRevision > wantedRevision;
-        if (!paused) {
+        if (!isPaused()) {
             stream.requestProgress();
             if (idle && silent && remote) {
                 check(0);

@@ -166,6 +166,13 @@ public final class Claims {
         return CompletableFuture.allOf(all.stream().map(Claim::revoked).toArray(CompletableFuture<?>[]::new));
     }
 
+    /** See {@link FullHeap}. */
+    public void recover() {
+        copy(unrevoked).forEach(Claim::recover);
+        copy(standing).forEach(StandingClaim::recover);
+        copy(waiters).forEach(LockQueues.Waiter::recover);
+    }
+
     /** Stops the revocations that are still pending after {@link #close}. Their leases expire. */
     public void abandon() {
         copy(unrevoked).forEach(Claim::abandon);

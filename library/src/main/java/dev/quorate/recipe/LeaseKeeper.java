@@ -38,7 +38,8 @@ public final class LeaseKeeper implements AutoCloseable {
     private int failures;
     private boolean ended;
     private Future<?> expiry = CompletableFuture.completedFuture(null);
-    private Future<?> renewal = CompletableFuture.completedFuture(null); // its timer or its call
+    private Future<?> timer = CompletableFuture.completedFuture(null); // of the next renewal
+    private Future<?> renewal = CompletableFuture.completedFuture(null);
 
     private LeaseKeeper(
             Leases leases,
@@ -130,13 +131,27 @@ public final class LeaseKeeper implements AutoCloseable {
     private synchronized void extend(long sentNanos, long ttlSeconds) {
         long now = scheduler.nanos();
         validUntilNanos = sentNanos + nanos(ttlSeconds) / 10 * 9;
-        expiry.cancel(false);
         if (exclusive) {
+            Future<?> earlier = expiry;
             expiry = scheduler.schedule(this::expire, validUntilNanos - now);
+            earlier.cancel(false);
         }
         failures = 0;
         intervalNanos = nanos(ttlSeconds) / 3;
-        renewal = scheduler.schedule(this::renew, sentNanos + intervalNanos - now);
+        renewAfter(sentNanos + intervalNanos - now);
+    }
+
+    /** Replaces the timer, so that a repeated renewal starts no second series. */
+    private synchronized void renewAfter(long delayNanos) {
+        timer.cancel(false);
+        timer = scheduler.schedule(this::renew, delayNanos);
+    }
+
+    /** Renews the lease now; see {@link FullHeap}. */
+    synchronized void recover() {
+        if (!ended) {
+            renewAfter(0);
+        }
     }
 
     private void renew() {
@@ -169,7 +184,7 @@ public final class LeaseKeeper implements AutoCloseable {
                 // Attempts without an end slow down, but one still falls into the TTL that a new leader grants.
                 long pauseNanos =
                         exclusive ? RETRY_NANOS : Math.min(Transients.recipePauseNanos(failures++), intervalNanos);
-                renewal = scheduler.schedule(this::renew, pauseNanos);
+                renewAfter(pauseNanos);
                 return;
             } else if (response.ttlSeconds() > 0) {
                 extend(sentNanos, response.ttlSeconds());
@@ -199,6 +214,7 @@ public final class LeaseKeeper implements AutoCloseable {
             }
             ended = true;
             expiry.cancel(false);
+            timer.cancel(false);
             pending = renewal;
         }
         pending.cancel(false);

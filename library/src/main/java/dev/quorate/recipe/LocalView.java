@@ -235,7 +235,7 @@ public final class LocalView implements AutoCloseable {
                         .limit(Math.min(listing.limit, pageSize))
                         .build());
         pending = call;
-        var unused = call.whenComplete((page, failure) -> steps.execute(() -> {
+        steps.when(call, (page, failure) -> {
             if (ended.isDone()) {
                 return;
             } else if (failure == null) {
@@ -243,7 +243,7 @@ public final class LocalView implements AutoCloseable {
             } else {
                 onFailure(listing, EtcdException.causeOf(failure));
             }
-        }));
+        });
     }
 
     private void onFailure(Listing listing, Throwable failure) {
@@ -299,20 +299,37 @@ public final class LocalView implements AutoCloseable {
             return;
         }
         feed = ChangeFeed.after(mark, services, scheduler, range, this::onChanges, log, new FeedCopy());
-        var unused = feed.ended()
-                .whenComplete((closed, failure) -> steps.execute(() -> {
-                    feed = null;
-                    Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
-                    if (cause instanceof HistoryReplaced) {
-                        onReplaced(cause);
-                    }
-                    if (replaced || cause instanceof HistoryCompacted) {
-                        steps.after(delivery, this::list);
-                    } else {
-                        end(cause);
-                    }
-                }));
+        follow(feed);
         requestProgress();
+    }
+
+    private void follow(ChangeFeed followed) {
+        steps.when(followed.ended(), (closed, failure) -> {
+            if (feed != followed) {
+                return;
+            }
+            feed = null;
+            Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
+            if (cause instanceof HistoryReplaced) {
+                onReplaced(cause);
+            }
+            if (replaced || cause instanceof HistoryCompacted) {
+                steps.after(delivery, this::list);
+            } else {
+                end(cause);
+            }
+        });
+    }
+
+    /** Continues the watch; see {@link FullHeap}. */
+    public void recover() {
+        steps.execute(() -> {
+            if (feed != null && feed.ended().toCompletableFuture().isDone()) {
+                follow(feed);
+            } else if (feed != null) {
+                feed.recover();
+            }
+        });
     }
 
     private CompletionStage<?> onChanges(List<Event> events, long revision) {

@@ -46,7 +46,8 @@ public final class LockQueues {
         private final BooleanSupplier waits;
         private final CompletableFuture<Void> answered = new CompletableFuture<>();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
-        private @Nullable Claim acquired; // guarded by the queues
+        private @Nullable Claim acquired; // guarded by the queues, like the next field
+        private boolean joined;
 
         Waiter(Target target, Services services, Claims owner, BooleanSupplier waits) {
             this.target = target;
@@ -77,11 +78,29 @@ public final class LockQueues {
             change(target, queue -> queue.join(this));
         }
 
+        /** Ends the wait if the outcome was dropped; see {@link FullHeap}. */
+        void recover() {
+            change(target, queue -> {
+                if (!queue.waiters.contains(this) && joined) {
+                    queue.effects.add(() -> end(acquired == null ? FullHeap.failure() : null));
+                }
+            });
+        }
+
         private void end(@Nullable Throwable failure) {
             for (CompletableFuture<Void> each : List.of(ended, answered)) {
                 var unused = failure == null ? each.complete(null) : each.completeExceptionally(failure);
             }
         }
+    }
+
+    /** Replaces the claims that wait; see {@link FullHeap}. */
+    public void recover() {
+        List<Target> all;
+        synchronized (this) {
+            all = List.copyOf(queues.keySet());
+        }
+        all.forEach(target -> change(target, Queue::releaseShared));
     }
 
     /**
@@ -132,6 +151,7 @@ public final class LockQueues {
                 return;
             }
             waiters.add(waiter);
+            waiter.joined = true;
             if ((shared != null && sharedIsQueued) || (holder != null && holder.isHeld())) {
                 effects.add(() -> waiter.answered.complete(null));
             } else {

@@ -21,8 +21,11 @@ public interface Scheduler {
         return Instant.EPOCH.plusNanos(nanos());
     }
 
-    /** Runs a task later, unless the result is canceled. The task must not block. */
+    /** Runs a task later, unless the result is canceled. The task must not block. If it lacks memory, it runs again. */
     Future<?> schedule(Runnable task, long delayNanos);
+
+    /** Runs a task after each {@link FullHeap}, until {@link #release}. Tasks run in the order of these calls. */
+    default void afterFullHeap(Runnable recovery) {}
 
     /** Ends an idle thread now, and waits briefly for that. Pending and later tasks still run. */
     default void release() {}

@@ -76,6 +76,11 @@ final class SharedWatchStream {
         });
     }
 
+    /** Fails all watchers, whose owners then read again; see {@link FullHeap}. */
+    void recover() {
+        steps.execute(() -> crash(FullHeap.failure()));
+    }
+
     /** The watchers may have missed a response, so none may go on. */
     private void crash(Throwable cause) {
         Stream broken = current;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.recipe;
 
+import org.jspecify.annotations.Nullable;
 import dev.quorate.api.error.EtcdException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,11 +28,13 @@ public final class StandingClaim {
     private final Function<Claim, CompletionStage<?>> task;
     private final Attempts pauses;
     private final WorkLog log;
-    private final Steps steps = new Steps(this::end);
+    private final Steps steps = new Steps(this::crash);
     private final CompletableFuture<Void> entered = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final List<Claim> unrevoked = new ArrayList<>(); // guarded by this, like the next field
     private boolean closed;
+    private volatile @Nullable Claim current;
+    private @Nullable CompletableFuture<?> term; // the task of the current claim; confined to the steps
 
     /**
      * Creates it.
@@ -55,6 +58,7 @@ public final class StandingClaim {
     void claim(int failures) {
         long startNanos = scheduler.nanos();
         Claim claim = claims.apply(!entered.isDone());
+        current = claim;
         boolean late;
         synchronized (this) {
             unrevoked.removeIf(earlier -> earlier.revoked().isDone());
@@ -65,24 +69,60 @@ public final class StandingClaim {
             claim.release();
             return;
         }
-        var unused = claim.entered()
+        CompletableFuture<?> over = claim.entered()
                 .thenRun(() -> entered.complete(null))
                 .thenCompose(written -> claim.acquired())
-                .thenCompose(key -> task.apply(claim))
-                .whenComplete((done, failure) -> steps.execute(() -> {
-                    claim.release();
-                    if (failure != null
-                            && (entered.isDone() ? pauses.isFinalStop(failure) : !Claim.isExpiry(failure))) {
-                        end(EtcdException.causeOf(failure));
-                    } else {
-                        if (failure != null && !ended.isDone()) {
-                            log.failed(failure);
-                            WorkLog.logIfError(failure);
-                        }
-                        int recent = scheduler.nanos() - startNanos < STABLE_NANOS ? failures : 0;
-                        var unusedToo = pauses.pause(recent).thenRun(() -> steps.execute(() -> claim(recent + 1)));
+                .thenComposeAsync(key -> begin(claim), steps);
+        steps.when(over, (done, failure) -> {
+            claim.release();
+            if (failure != null && (entered.isDone() ? pauses.isFinalStop(failure) : !Claim.isExpiry(failure))) {
+                end(EtcdException.causeOf(failure));
+            } else {
+                if (failure != null && !ended.isDone()) {
+                    log.failed(failure);
+                    WorkLog.logIfError(failure);
+                }
+                replace(claim, scheduler.nanos() - startNanos < STABLE_NANOS ? failures : 0);
+            }
+        });
+    }
+
+    private CompletableFuture<?> begin(Claim claim) {
+        if (claim != current) {
+            return CompletableFuture.completedFuture(null);
+        }
+        term = task.apply(claim).toCompletableFuture();
+        return term;
+    }
+
+    /** Makes the next claim after a pause, and only one, however often this is called. */
+    private void replace(Claim claim, int failures) {
+        var unused = pauses.pause(failures)
+                .thenRun(() -> steps.execute(() -> {
+                    if (claim == current && (term == null || term.isDone())) {
+                        term = null;
+                        claim(failures + 1);
                     }
                 }));
+    }
+
+    /** Replaces the claim unless its task runs; see {@link FullHeap}. */
+    void recover() {
+        steps.execute(() -> {
+            Claim claim = current;
+            if (claim != null && (term == null || term.isDone())) {
+                claim.release();
+                replace(claim, 0);
+            }
+        });
+    }
+
+    private void crash(Throwable cause) {
+        if (FullHeap.note(cause)) {
+            var unused = pauses.pause(0).thenRun(this::recover);
+        } else {
+            end(cause);
+        }
     }
 
     private void end(Throwable cause) {

@@ -2,29 +2,37 @@
 package dev.quorate.recipe;
 
 import java.time.Instant;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** The system's clock and a timer thread. No other class of this module reads the clock. */
-final class SystemScheduler implements Scheduler, ThreadFactory {
-    private static final long RELEASED_IDLE_MILLIS = 5;
+/**
+ * The system's clock and a timer thread. No other class of this module reads the clock.
+ *
+ * <p>The thread allocates nothing while it waits, so it survives a {@link FullHeap}. That of a
+ * {@code ScheduledThreadPoolExecutor} ends, and leaves its tasks pending.
+ */
+final class SystemScheduler implements Scheduler {
+    private static final long IDLE_NANOS = 2_000_000_000;
+    private static final long CHECK_NANOS = 1_000_000_000;
     private static final long JOIN_MILLIS = 250;
-    private static final long ANCHOR_NANOS_MAX = 100_000_000;
 
-    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, this);
-    private volatile @Nullable Thread latest;
-    private volatile @Nullable ScheduledFuture<?> anchor;
-    private volatile boolean released;
-
-    SystemScheduler() {
-        timer.setRemoveOnCancelPolicy(true);
-        timer.setKeepAliveTime(2, TimeUnit.SECONDS);
-        timer.allowCoreThreadTimeOut(true);
-    }
+    private final List<Runnable> recoveries = new CopyOnWriteArrayList<>();
+    private final NavigableSet<Task> tasks = new TreeSet<>(); // guarded by this, like the next six fields
+    private @Nullable Thread thread;
+    private @Nullable Thread latest;
+    private long scheduled;
+    private long busyNanos;
+    private long wakeNanos; // when the thread looks at the tasks again
+    private boolean released;
+    private @Nullable Task interrupted; // by a lack of memory; confined to the thread, like the fields below
+    private long checkNanos = nanos();
+    private long recoveredErrors = FullHeap.errors();
 
     @Override
     public long nanos() {
@@ -37,55 +45,166 @@ final class SystemScheduler implements Scheduler, ThreadFactory {
     }
 
     @Override
-    public Future<?> schedule(Runnable task, long delayNanos) {
-        anchorBefore(delayNanos);
-        Runnable logged = () -> {
-            try {
-                task.run();
-            } catch (Error e) {
-                WorkLog.logIfError(e);
-                throw e;
-            }
-        };
-        return timer.schedule(logged, delayNanos, TimeUnit.NANOSECONDS);
+    public synchronized Future<?> schedule(Runnable work, long delayNanos) {
+        busyNanos = nanos();
+        Task task = new Task(work, busyNanos + Math.max(0, Math.min(delayNanos, Long.MAX_VALUE / 2)), scheduled++);
+        startThread();
+        tasks.add(task);
+        if (task.dueNanos - wakeNanos < 0) { // so the timeouts of one call after another wake no thread
+            wakeNanos = task.dueNanos;
+            LockSupport.unpark(thread);
+        }
+        return task;
     }
 
-    /**
-     * Keeps an empty task ahead of a new one. The executor wakes its thread for each task that becomes the earliest,
-     * which would be each timeout of a client that makes one call at a time.
-     */
-    private void anchorBefore(long delayNanos) {
-        ScheduledFuture<?> last = anchor;
-        if (delayNanos > 0
-                && !released
-                && (last == null || last.isDone() || last.getDelay(TimeUnit.NANOSECONDS) > delayNanos)) {
-            anchor = timer.schedule(() -> {}, Math.min(delayNanos, ANCHOR_NANOS_MAX), TimeUnit.NANOSECONDS);
+    @Override
+    public synchronized void afterFullHeap(Runnable recovery) {
+        startThread();
+        recoveries.add(recovery);
+    }
+
+    private void startThread() {
+        if (thread == null) {
+            Thread started = new Thread(this::work, "quorate-client-timer");
+            started.setDaemon(true);
+            started.start();
+            thread = started;
+            latest = started;
+        }
+    }
+
+    private void work() {
+        while (true) {
+            Task due = null;
+            long waitNanos;
+            synchronized (this) {
+                long now = nanos();
+                Task first = tasks.isEmpty() ? null : tasks.first();
+                if (first != null || interrupted != null || !recoveries.isEmpty()) {
+                    busyNanos = now;
+                } else if (released || now - busyNanos >= IDLE_NANOS) {
+                    thread = null;
+                    return;
+                }
+                if (first != null && first.dueNanos - now <= 0) {
+                    tasks.remove(first);
+                    due = first;
+                }
+                waitNanos = Math.min(checkNanos - now, first == null ? CHECK_NANOS : first.dueNanos - now);
+                wakeNanos = now + waitNanos;
+            }
+            Thread.interrupted(); // a task may have left the flag set
+            if (due == null) {
+                LockSupport.parkNanos(waitNanos);
+            } else {
+                runOrKeep(due);
+            }
+            if (nanos() - checkNanos >= 0) {
+                check();
+                checkNanos = nanos() + CHECK_NANOS;
+            }
+        }
+    }
+
+    private void runOrKeep(Task task) {
+        try {
+            if (!task.isCancelled()) {
+                runLogged(task.work);
+                task.run();
+            }
+        } catch (OutOfMemoryError e) {
+            FullHeap.note(e);
+            task.next = interrupted;
+            interrupted = task;
+        }
+    }
+
+    private static void runLogged(Runnable work) {
+        try {
+            work.run();
+        } catch (OutOfMemoryError e) {
+            throw e;
+        } catch (RuntimeException | Error e) {
+            WorkLog.logIfError(e);
+        }
+    }
+
+    /** Recovers from a full heap once it has room again. */
+    private void check() {
+        try {
+            FullHeap.requireRoom();
+            long errors = FullHeap.errors();
+            if (errors == recoveredErrors) {
+                return;
+            }
+            Steps.resumeStalled();
+            Task next = interrupted;
+            interrupted = null;
+            while (next != null) {
+                Task task = next;
+                next = task.next;
+                runOrKeep(task);
+            }
+            for (Runnable recovery : recoveries) {
+                runLogged(recovery);
+            }
+            recoveredErrors = errors;
+        } catch (OutOfMemoryError e) {
+            FullHeap.note(e);
         }
     }
 
     @Override
     public void release() {
-        released = true;
-        timer.setKeepAliveTime(RELEASED_IDLE_MILLIS, TimeUnit.MILLISECONDS);
-        ScheduledFuture<?> last = anchor;
-        if (last != null) {
-            last.cancel(false);
+        Thread last;
+        synchronized (this) {
+            released = true;
+            recoveries.clear();
+            last = latest;
         }
-        Thread thread = latest;
         try {
-            if (thread != null) {
-                thread.join(JOIN_MILLIS);
+            if (last != null) {
+                LockSupport.unpark(last);
+                last.join(JOIN_MILLIS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    @Override
-    public Thread newThread(Runnable work) {
-        Thread thread = new Thread(work, "quorate-client-timer");
-        thread.setDaemon(true);
-        latest = thread;
-        return thread;
+    private synchronized void remove(Task task) {
+        if (tasks.remove(task) && released) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    /** The future holds only the state, because it would keep an error of the work from the timer. */
+    private final class Task extends FutureTask<Boolean> implements Comparable<Task> {
+        final Runnable work;
+        final long dueNanos;
+        final long number;
+
+        @Nullable
+        Task next;
+
+        Task(Runnable work, long dueNanos, long number) {
+            super(() -> true);
+            this.work = work;
+            this.dueNanos = dueNanos;
+            this.number = number;
+        }
+
+        @Override
+        public boolean cancel(boolean interrupt) {
+            remove(this);
+            return super.cancel(false);
+        }
+
+        @Override
+        public int compareTo(Task other) {
+            return dueNanos == other.dueNanos
+                    ? Long.compare(number, other.number)
+                    : Long.signum(dueNanos - other.dueNanos);
+        }
     }
 }

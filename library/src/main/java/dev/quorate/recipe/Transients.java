@@ -110,7 +110,9 @@ public final class Transients {
 
     /** Returns the failure that the reason of a canceled watcher names, with or without the prefix of grpc-go. */
     static EtcdException ofCancelReason(String reason) {
-        if (reason.startsWith(STOPPED_PREFIX)) {
+        if (reason.equals(FullHeap.TEXT)) {
+            return FullHeap.failure();
+        } else if (reason.startsWith(STOPPED_PREFIX)) {
             return EtcdError.STOPPED.exception().refused(reason.substring(STOPPED_PREFIX.length()));
         }
         for (EtcdError error : EtcdError.values()) {

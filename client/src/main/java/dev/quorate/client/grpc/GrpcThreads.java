@@ -5,7 +5,6 @@ import dev.quorate.recipe.Scheduler;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoop;
-import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -37,8 +36,8 @@ public final class GrpcThreads implements AutoCloseable {
     private final boolean epoll = hasEpoll();
 
     /** Not a group, whose end would start a global thread of Netty. */
-    private final EventLoop loop = new SingleThreadIoEventLoop(
-            null, (ThreadFactory) this::newThread, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    private final EventLoop loop =
+            new LastingEventLoop(this::newThread, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
 
     public GrpcThreads() {}
 

@@ -64,6 +64,7 @@ public final class RemoteProvider implements StoreProvider {
         if (!options.followInterval().isZero()) {
             services.addMembers(options.followInterval());
         }
+        options.scheduler().afterFullHeap(services::recover);
         Runnable closer = () -> {
             try (threads) {
                 services.close();

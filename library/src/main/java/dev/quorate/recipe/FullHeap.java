@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.recipe;
+
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Record of the {@link OutOfMemoryError}s that clients in this JVM have met. Thread-safe.
+ *
+ * <p>Such an error can drop any callback, and while the heap is full, not even its handler runs. So a thread only notes
+ * it here, which allocates nothing. When the heap has room again, each {@linkplain Scheduler#afterFullHeap scheduler}
+ * calls the {@code recover} methods of its client. These start again what may have been dropped, and must be harmless
+ * if nothing was.
+ */
+@API(status = API.Status.INTERNAL)
+public final class FullHeap {
+    static final String TEXT = "the application has run out of memory";
+
+    private static final int PROBE_BYTES = 8 << 10;
+    private static final int CAUSES_MAX = 10;
+    private static long errors; // guarded by the class
+
+    @SuppressWarnings("UnusedVariable") // keeps the compiler from removing the allocation
+    private static volatile byte @Nullable [] probe;
+
+    private FullHeap() {}
+
+    /** Returns whether a failure or one of its causes is a lack of memory, and notes it if so. */
+    public static boolean note(@Nullable Throwable failure) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+            if (cause instanceof OutOfMemoryError) {
+                count();
+                return true;
+            }
+            cause = cause.getCause();
+        }
+        return false;
+    }
+
+    private static synchronized void count() {
+        errors++;
+    }
+
+    static synchronized long errors() {
+        return errors;
+    }
+
+    /** Throws if the heap is full. That also reveals a fault whose errors other libraries have swallowed. */
+    static void requireRoom() {
+        probe = new byte[PROBE_BYTES];
+    }
+
+    /** Returns the failure of work that was interrupted. It may be retried. */
+    public static EtcdException failure() {
+        return new EtcdException(StatusCode.UNAVAILABLE, TEXT);
+    }
+}
