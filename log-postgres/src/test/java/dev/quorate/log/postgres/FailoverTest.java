@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.log.postgres.TestPostgres.Database;
+import dev.quorate.raft.spi.LogDatabase;
 import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLog.Match;
 import dev.quorate.raft.spi.SharedLog.Position;
@@ -181,6 +182,24 @@ class FailoverTest {
             address.setUrl(database.at(standby.port()).jdbcUrl());
             assertThat(await(append(log)).server().identity()).isNotEqualTo(former);
         }
+    }
+
+    @Test
+    void passesTheTimelinesOnToTheNextClientOfAnInstance() {
+        clients.open(database);
+        PGSimpleDataSource address = new PGSimpleDataSource();
+        LogDatabase pinned = PostgresDatabase.of(address).pinned();
+        try (TestPostgres standby = server.standby(false)) {
+            standby.promote();
+            address.setUrl(database.at(standby.port()).jdbcUrl());
+            await(append(clients.open(pinned.connect())));
+        }
+        address.setUrl(database.jdbcUrl());
+
+        assertThat(failure(Kind.UNUSABLE, clients.open(pinned.connect()).catalog()))
+                .contains("timeline 1", "timeline 2");
+        address.setDatabaseName("absent"); // which would fail a first startup
+        failure(Kind.UNUSABLE, clients.add(pinned.connect()).open());
     }
 
     @Test

@@ -30,7 +30,8 @@ enum Recovery {
 
     /** The JDK and RocksDB report the system's error only as text. */
     private static final Pattern SHORTAGE = Pattern.compile(
-            "(?i)no space left|not enough space on the disk|disk quota exceeded|too many open files|cannot allocate memory");
+            "(?i)no space left|not enough space on the disk|disk quota exceeded|too many open files"
+                    + "|out of memory|cannot allocate memory");
 
     private static final Pattern ROCKSDB_SYNC = Pattern.compile("(?i)while f(data)?sync");
 
@@ -49,6 +50,8 @@ enum Recovery {
             return REJOIN;
         } else if (causes.stream().anyMatch(Recovery::isLasting)) {
             return OPERATOR;
+        } else if (causes.stream().anyMatch(LinkageError.class::isInstance)) {
+            return NEW_PROCESS; // the JVM never retries a class, even if a shortage has kept it from loading
         } else if (causes.stream().noneMatch(Recovery::isShortage)) {
             return causes.stream().anyMatch(Error.class::isInstance) ? NEW_PROCESS : OPERATOR;
         }

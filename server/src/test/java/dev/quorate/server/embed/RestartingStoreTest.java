@@ -141,7 +141,7 @@ class RestartingStoreTest {
         });
         return Stream.of(
                 Arguments.of(sync, FULL, true),
-                Arguments.of(new NoClassDefFoundError("Could not initialize class A"), "class A", true),
+                Arguments.of(new ExceptionInInitializerError(io("Too many open files")), "open files", true),
                 Arguments.of(io("Input/output error"), "Input/output error", false),
                 Arguments.of(new UncheckedIOException(new ChecksumException("bad block", null)), "bad block", false));
     }
