@@ -55,7 +55,8 @@ final class HealthProbe {
         try {
             store.services()
                     .health()
-                    .whenNewProcessIsNeeded(reason -> AvailabilityChangeEvent.publish(events, reason, LivenessState.BROKEN));
+                    .whenNewProcessIsNeeded(
+                            reason -> AvailabilityChangeEvent.publish(events, reason, LivenessState.BROKEN));
         } catch (EtcdException | IllegalStateException | UnsupportedOperationException ignored) {
             // The store is remote or closed.
         }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.log.postgres;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.raft.spi.SharedLogException.Kind;
 import java.util.Map;
@@ -24,7 +25,7 @@ final class KnownStore {
     /** A restart waits for all that a running instance would wait for, such as the promotion of a standby. */
     static SharedLogException duringRestart(SharedLogException failure) {
         return failure.kind() == Kind.REJECTED && !failure.remedy().equals(REMEDY)
-                ? new SharedLogException(Kind.UNUSABLE, String.valueOf(failure.getMessage()), failure.remedy())
+                ? new SharedLogException(Kind.UNUSABLE, FailureText.of(failure), failure.remedy())
                 : failure;
     }
 }

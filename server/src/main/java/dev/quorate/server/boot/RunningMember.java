@@ -197,7 +197,9 @@ public final class RunningMember implements AutoCloseable {
                 } finally {
                     running.close();
                 }
-                running.closeFailures().stream().filter(Predicate.not(cause::equals)).forEach(cause::addSuppressed);
+                running.closeFailures().stream()
+                        .filter(Predicate.not(cause::equals))
+                        .forEach(cause::addSuppressed);
             }
         } while (cause instanceof RestartException); // the autopilot has marked the data as corrupt
         if (cause instanceof StorageException
@@ -290,6 +292,7 @@ public final class RunningMember implements AutoCloseable {
     /** The revision that a member has reached. */
     @API(status = API.Status.INTERNAL)
     public record Progress(long clusterId, long memberId, long revision) {
+        /** Returns whether the IDs of the cluster and the member are equal. */
         public boolean isOfSameMember(Progress other) {
             return clusterId == other.clusterId && memberId == other.memberId;
         }

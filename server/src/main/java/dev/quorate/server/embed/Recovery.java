@@ -29,8 +29,8 @@ enum Recovery {
     private static final int CAUSES_MAX = 16;
 
     /** The JDK and RocksDB report the system's error only as text. */
-    private static final Pattern SHORTAGE = Pattern.compile(
-            "(?i)no space left|not enough space on the disk|disk quota exceeded|too many open files"
+    private static final Pattern SHORTAGE =
+            Pattern.compile("(?i)no space left|not enough space on the disk|disk quota exceeded|too many open files"
                     + "|out of memory|cannot allocate memory");
 
     private static final Pattern ROCKSDB_SYNC = Pattern.compile("(?i)while f(data)?sync");
@@ -80,9 +80,9 @@ enum Recovery {
      */
     private static boolean isFailedSync(Throwable cause) {
         return cause instanceof SyncFailedException
-                || ROCKSDB_SYNC.matcher(String.valueOf(cause.getMessage())).find()
+                || ROCKSDB_SYNC.matcher(FailureText.of(cause)).find()
                 || Arrays.stream(cause.getStackTrace())
-                        .anyMatch(frame -> frame.getMethodName().equals("force")
-                                && "java.base".equals(frame.getModuleName()));
+                        .anyMatch(frame ->
+                                frame.getMethodName().equals("force") && "java.base".equals(frame.getModuleName()));
     }
 }
