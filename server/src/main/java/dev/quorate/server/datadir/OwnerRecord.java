@@ -101,9 +101,10 @@ final class OwnerRecord implements Closeable {
     /** Returns the record that a process has for a lock file. */
     static Path pathOf(Path lock, long pid, Path proc) throws IOException {
         Path folder = lock.resolveSibling("");
-        return lock.resolveSibling(lock.getFileName() + ".owner-" + pid + "-" + startOf(pid, proc) + "-"
-                + String.format(
-                        "%x-%x.tmp", Files.getAttribute(folder, "unix:dev"), Files.getAttribute(folder, "unix:ino")));
+        String directory = Long.toHexString((Long) Files.getAttribute(folder, "unix:dev")) + "-"
+                + Long.toHexString((Long) Files.getAttribute(folder, "unix:ino"));
+        return lock.resolveSibling(
+                lock.getFileName() + ".owner-" + pid + "-" + startOf(pid, proc) + "-" + directory + ".tmp");
     }
 
     /** Returns the ID of the process in a record; empty if the record is stale. */
