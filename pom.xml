@@ -64,6 +64,8 @@
     </test.limits>
 
     <surefire.timeout>900</surefire.timeout> <!-- seconds; fails a module whose tests hang, and is far above the duration of any module -->
+    <!-- Without a provider, each warning that a test provokes would be printed. Modules that test their log leave this empty. -->
+    <test.slf4j.provider>org.slf4j.helpers.NOP_FallbackServiceProvider</test.slf4j.provider>
     <!-- The fast tier, which the profile "full" extends. A phase of "none" leaves a step out. -->
     <test.excludedTags>slow</test.excludedTags>
     <test.tags></test.tags> <!-- -Pfull -Dtest.tags=slow leaves out the tests of the fast tier -->
@@ -294,6 +296,7 @@
             <excludedGroups>${test.excludedTags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
+            <systemPropertyVariables><slf4j.provider>${test.slf4j.provider}</slf4j.provider></systemPropertyVariables>
             <properties><configurationParameters>${test.limits}</configurationParameters></properties>
           </configuration>
         </plugin>

@@ -8,6 +8,7 @@
   <description>The process quorated, and the assembly of all programs and packages.</description>
 
   <properties>
+    <test.slf4j.provider/>
     <module.name>dev.quorate.dist</module.name>
     <archives>now</archives> <!-- with "later", the launchers create the class-data archives in the background -->
     <maven.install.skip>true</maven.install.skip>

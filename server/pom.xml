@@ -41,11 +41,6 @@
     </resources>
     <plugins>
       <plugin>
-        <!-- Without a provider, each warning of a simulation would go to standard error. -->
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration><systemPropertyVariables><slf4j.provider>org.slf4j.helpers.NOP_FallbackServiceProvider</slf4j.provider></systemPropertyVariables></configuration>
-      </plugin>
-      <plugin>
         <!-- Class path of the dependencies, for dev/test/simulate -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -8,6 +8,7 @@
   <description>Tests of the whole product, most of them against the built distribution, and the rules for all modules.</description>
 
   <properties>
+    <test.slf4j.provider/>
     <module.name>dev.quorate.tests</module.name>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

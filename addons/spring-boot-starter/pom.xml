@@ -8,6 +8,7 @@
   <description>The bean Quorate for Spring Boot 3.5 and 4, with imported configuration, health, metrics, locks and service discovery.</description>
 
   <properties>
+    <test.slf4j.provider/>
     <module.name>dev.quorate.spring</module.name>
     <!-- Spring's classes carry annotations whose jars it does not bring. -->
     <compiler.lint.off>,-classfile</compiler.lint.off>
