@@ -54,13 +54,13 @@ public final class LibraryConflict {
                 || error instanceof ClassFormatError
                 || (error instanceof NoClassDefFoundError && error.getCause() instanceof ClassNotFoundException)
                 || (error instanceof ExceptionInInitializerError
-                        && String.valueOf(error.getMessage()).matches("(?s).*\\.(NoSuch\\w+|NoClassDefFound)Error.*"));
+                        && error.toString().matches("(?s).*\\.(NoSuch\\w+|NoClassDefFound)Error.*"));
     }
 
     private static String explain(Throwable error) {
         List<Library> libraries = libraries();
         String thrower = thrower(error);
-        Library library = Stream.of(String.valueOf(error.getMessage()), thrower)
+        Library library = Stream.of(error.toString(), thrower)
                 .flatMap(text -> libraries.stream().filter(each -> each.isNamedIn(text)))
                 .findFirst()
                 .orElse(libraries.get(libraries.size() - 1));
