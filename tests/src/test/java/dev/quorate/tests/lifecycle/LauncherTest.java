@@ -598,6 +598,17 @@ class LauncherTest {
     }
 
     @Test
+    void usesTheUnpackedRocksDbWithTheBundledJavaEvenIfMuslIsInstalled() throws IOException, InterruptedException {
+        Files.createFile(work.resolve("ld-musl-x86_64.so.1"));
+        replaceIn("prepare-jvm", "/lib/ld-musl-", work + "/ld-musl-");
+        java("own", "JAVA_VERSION=\"17\"\n", "echo \"$*\"");
+        assertThat(start("own", "own")).contains(" -Dquorate.rocksdb.library= ");
+
+        java("home/runtime", "JAVA_VERSION=\"25\"\n", "echo \"$*\"");
+        assertThat(start("own", "own")).contains(" -Dquorate.rocksdb.library=" + work.resolve("home/lib/native") + " ");
+    }
+
+    @Test
     void startsWithoutProcAndWithoutPrograms() throws IOException, InterruptedException {
         installRealJava();
         Path script = work.resolve("home/lib/prepare-jvm");
