@@ -16,6 +16,9 @@ public enum ProblemCode {
     MEMBERS_TLS("check the peer certificates and --peer-trusted-ca-file on both sides; their logs have the details"),
     MEMBERS_MISMATCH("the two do not belong to one cluster. Compare their data directories, --initial-cluster and"
             + " versions, and delete no data before you know which side has the writes"),
+    MEMBERS_OTHER_STORE(
+            "both can grant the same lock, and they cannot be merged. Choose one store, stop the instances of"
+                    + " the other, and move their data dirs to a safe place. If they are meant to be apart, correct initial-cluster"),
     MEMBERS_PEER_URL("correct --initial-advertise-peer-urls, or the member list with \"quoratectl member update\""),
     MEMBERS_FORCED(
             "remove the flag, and restart the member. Keep the data directories of its former peers, which may have later writes: they exit when they reach this member"),

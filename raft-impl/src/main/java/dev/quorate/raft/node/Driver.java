@@ -16,6 +16,7 @@ import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.StateSnapshot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 
 /**
@@ -33,6 +34,7 @@ final class Driver {
     private final ApplyQueue applyQueue;
     private final SnapshotTrigger snapshots;
     private final SlowFollowers slowFollowers;
+    private final BooleanSupplier admitted;
     private final boolean keepsOnDisk;
     private final SnapshotRetries retries;
     private final AppendRetries appendRetries = new AppendRetries();
@@ -50,7 +52,8 @@ final class Driver {
             NodeParts parts,
             PeerTransport transport,
             SlowFollowers slowFollowers,
-            boolean keepsOnDisk) {
+            boolean keepsOnDisk,
+            BooleanSupplier admitted) {
         this.config = config;
         this.transport = transport;
         core = parts.core();
@@ -61,6 +64,7 @@ final class Driver {
         snapshots = parts.snapshots();
         this.slowFollowers = slowFollowers;
         this.keepsOnDisk = keepsOnDisk;
+        this.admitted = admitted;
         retries = new SnapshotRetries(core, config.times());
         proposals = parts.proposals();
         reads = parts.reads();
@@ -298,7 +302,7 @@ final class Driver {
 
     /** Campaigns without waiting for an election timeout if no other vote is needed. */
     private void campaignIfSoleVoter() {
-        if (core.role() == Role.FOLLOWER && core.canElectItself()) {
+        if (core.role() == Role.FOLLOWER && core.canElectItself() && admitted.getAsBoolean()) {
             core.campaign();
         }
     }

@@ -117,7 +117,12 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
         for (Member other : newCluster.known) {
             if (other.id() != self) {
                 others.find(other.peerUrls(), RemoteMembers.OPTIONAL_TIMEOUT_NANOS)
-                        .ifPresent(found -> newCluster.checkIsNew(config, found));
+                        .ifPresent(found -> {
+                            newCluster.checkIsNew(config, found);
+                            if (others.isEmbedded()) {
+                                StoreGuard.refuseIfPlain(config, other, found);
+                            }
+                        });
             }
         }
         return newCluster;

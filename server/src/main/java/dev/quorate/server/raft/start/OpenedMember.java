@@ -116,10 +116,13 @@ final class OpenedMember implements StartupSequence.Opened {
         machine.releasePeerPorts();
         CompletableFuture<Void> admission = Admission.await(
                 stored.identity(), asked, config.peers().advertiseUrls(), ports.peers(), ports.environment());
+        StoreGuard guard = parts.own(new StoreGuard(stored, asked, machine.remote(), ports, assembly.member()));
+        CompletableFuture<Void> cleared = guard.install(admission, host.waits());
         LogLimits limits = volume.fit(
                         StoredMember.logLimits(config, ports.environment().memory()))
                 .with(volume.roomBeside(ports.engine(), stored.walVolume()));
-        node.complete(parts.own(assembly.startRaft(content, log, limits, state, admission)));
+        node.complete(parts.own(assembly.startRaft(content, log, limits, state, cleared)));
+        guard.start();
         return node.join();
     }
 

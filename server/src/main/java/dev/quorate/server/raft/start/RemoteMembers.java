@@ -22,6 +22,7 @@ import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.corruption.InitialCheck;
 import dev.quorate.server.corruption.MemberHashes;
 import dev.quorate.server.corruption.PeerHash;
+import dev.quorate.server.runtime.Hosting;
 import dev.quorate.server.runtime.StartWaits;
 import java.util.List;
 import java.util.Objects;
@@ -111,10 +112,20 @@ final class RemoteMembers {
 
     /** Calls an instance that may belong to no cluster. Does not block. */
     CompletionStage<Bytes> call(String url, String name, Bytes request, long timeoutNanos) {
+        return send(url, name, request, timeoutNanos).thenApply(Answer::body);
+    }
+
+    /** Like {@link #call}, with the cluster id of the answer. Cancelling the future ends the call. */
+    CompletableFuture<Answer> send(String url, String name, Bytes request, long timeoutNanos) {
         if (provider == null) {
             return CompletableFuture.failedFuture(new BootException("no peer transport is on the class path"));
         }
-        return provider.ask(url, name, request, tls, sockets, timeoutNanos).thenApply(Answer::body);
+        return provider.ask(url, name, request, tls, sockets, timeoutNanos).toCompletableFuture();
+    }
+
+    /** Returns whether this member runs inside an application, and so has to look for other stores. */
+    boolean isEmbedded() {
+        return adapters.passed(Hosting.class).isPresent();
     }
 
     /** Like {@code join}, but an interrupt ends the wait and the call. */

@@ -1,0 +1,311 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.server.raft.start;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.log.Logs;
+import dev.quorate.membership.MemberIds;
+import dev.quorate.raft.log.WalContent;
+import dev.quorate.raft.spi.PeerCallException;
+import dev.quorate.raft.spi.PeerCallException.Reason;
+import dev.quorate.raft.spi.PeerCallNames;
+import dev.quorate.raft.spi.PeerCalls;
+import dev.quorate.raft.spi.PeerTransportProvider.Answer;
+import dev.quorate.raft.spi.PeerTransportProvider.Peers;
+import dev.quorate.schema.MemberRecords;
+import dev.quorate.server.app.Member;
+import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.problem.ProblemList;
+import dev.quorate.server.raft.MemberAssembly;
+import dev.quorate.server.raft.start.StoreCheck.Silence;
+import dev.quorate.server.raft.start.StoreClaim.Kind;
+import dev.quorate.server.raft.start.StoreClaim.Verdict;
+import dev.quorate.server.runtime.Environment;
+import dev.quorate.server.runtime.StartWaits;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Keeps an embedded member from beginning to serve beside a plain store, and reports a listed peer that holds another
+ * store. Every member answers. Only embedded members without the autopilot ask: a server ignores its initial cluster
+ * once it has data, as etcd does, and the autopilot has its own calls. {@link StoreCheck} decides. Thread-safe.
+ */
+final class StoreGuard implements AutoCloseable, ProblemList.Journal {
+    /** The request and the response are a {@link StoreClaim}. */
+    private static final String CALL = "store";
+
+    private static final Logger LOG = Logs.of(StoreGuard.class);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long STARTING_MILLIS = 500;
+    private static final long SERVING_MILLIS = 5_000;
+    private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(3 * SERVING_MILLIS);
+    private static final int REPORTS_MAX = 16;
+
+    private final MemberConfig config;
+    private final List<String> urls;
+    private final RemoteMembers remote;
+    private final Environment environment;
+    private final Peers peers;
+    private final Member member;
+    private final CompletableFuture<Void> cleared = new CompletableFuture<>();
+    private final Map<String, CompletableFuture<Answer>> calls = new ConcurrentHashMap<>(); // the latest, by URL
+    private final StoreCheck check; // guarded by this, like the following fields
+    private final Map<String, Long> otherStores = new HashMap<>(); // when each was last seen, by name
+    private boolean admitted;
+    private volatile boolean closed;
+
+    /** @param founders the initial members if this member has not been in an election, and otherwise none */
+    StoreGuard(
+            StoredMember stored, Set<Long> founders, RemoteMembers remote, MemberAssembly.Ports ports, Member member) {
+        this.remote = remote;
+        this.member = member;
+        config = stored.config();
+        peers = ports.peers();
+        environment = ports.environment();
+        List<String> listed = config.cluster().autopilot().enabled()
+                ? List.of()
+                : config.seeds().members().entrySet().stream()
+                        .filter(seed -> !seed.getKey().equals(config.name()))
+                        .flatMap(seed -> seed.getValue().stream())
+                        .distinct()
+                        .toList();
+        Kind kind = listed.isEmpty() || config.cluster().forceNew() ? Kind.MEMBER : kindOf(stored, founders);
+        StoreClaim own = claim(config, kind, stored.identity());
+        urls = remote.isEmbedded() && !config.peers().listenUrls().isEmpty() ? listed : List.of();
+        check = new StoreCheck(urls.isEmpty() ? own.serving() : own, urls);
+    }
+
+    private static Kind kindOf(StoredMember stored, Set<Long> founders) {
+        WalContent log = stored.content();
+        if (founders.size() > 1) {
+            return Kind.EMPTY;
+        }
+        boolean plain = log != null
+                && log.clusterId() == MemberIds.ofCluster(List.of(log.memberId()))
+                && log.snapshot().term() != 1 // only a restore writes a snapshot before the first election
+                && stored.survivorLog(log).isPlain();
+        return plain ? Kind.STARTING_PLAIN : Kind.MEMBER;
+    }
+
+    private static StoreClaim claim(MemberConfig config, Kind kind, ClusterBootstrap.Identity ids) {
+        String name = config.name() + " at " + String.join(",", config.peers().advertiseUrls());
+        return new StoreClaim(kind, ids.clusterId(), ids.memberId(), new SecureRandom().nextLong(), name);
+    }
+
+    /**
+     * Answers on the port at which the autopilot waits, if that is for a plain store to grow: only it has no record.
+     */
+    static void answerWhileGrowing(MemberConfig config, PeerCalls calls) {
+        if (DataDir.holdsLog(config.storage())
+                && !DataDir.hasAutopilotRecord(config.storage().dataDir())) {
+            Bytes own = claim(config, Kind.PLAIN, new ClusterBootstrap.Identity(0, 0))
+                    .encode();
+            calls.handle(CALL, request -> CompletableFuture.completedFuture(own));
+        }
+    }
+
+    /** Refuses a new member before it has written anything, if the member list of a peer is that of a plain store. */
+    static void refuseIfPlain(MemberConfig config, dev.quorate.api.model.Member peer, RemoteMembers.Found found) {
+        String name = peer.name() + " at " + String.join(",", peer.peerUrls());
+        if (StoreClaim.of(name, found.clusterId(), found.members()).kind() == Kind.PLAIN) {
+            throw refusal(config, Kind.EMPTY, name, /* hasWritten= */ false);
+        }
+    }
+
+    /**
+     * Called before the peer transport starts.
+     *
+     * @return completes when the member may take part in Raft, which is not before {@code admission}
+     */
+    CompletableFuture<Void> install(CompletableFuture<Void> admission, StartWaits waits) {
+        peers.calls().handle(CALL, request -> CompletableFuture.completedFuture(answer(request)));
+        environment.problems().watch(this::problems, this);
+        if (own().serves()) {
+            return admission;
+        }
+        waits.describeBy(this::awaited);
+        var unused = admission.thenRun(this::admit);
+        return cleared;
+    }
+
+    /** Called when the peer transport listens. */
+    void start() {
+        urls.forEach(url -> askAfter(own().serves() ? STARTING_MILLIS : 0, url));
+    }
+
+    private synchronized String awaited() {
+        List<String> pending = admitted ? check.pending() : List.of();
+        return pending.isEmpty() ? "" : "an answer from " + String.join(" and ", pending) + " on which store is there";
+    }
+
+    private synchronized StoreClaim own() {
+        return check.own();
+    }
+
+    private synchronized void admit() {
+        admitted = true;
+        maybeServe();
+    }
+
+    private void maybeServe() {
+        if (admitted && check.tryServe()) {
+            cleared.complete(null);
+        }
+    }
+
+    private synchronized Bytes answer(Bytes request) {
+        try {
+            StoreClaim caller = StoreClaim.decode(request);
+            act(check.called(caller), caller);
+        } catch (IllegalArgumentException malformed) {
+            LOG.debug("ignoring a malformed description of a peer's store");
+        }
+        return check.own().encode();
+    }
+
+    private void ask(String url) {
+        StoreClaim own;
+        int round;
+        synchronized (this) {
+            own = check.own();
+            round = check.round();
+        }
+        if (own.serves() && isConnected(url)) {
+            askAfter(SERVING_MILLIS, url);
+            return;
+        }
+        long began = environment.clock().monotonicNanos();
+        var unused = CompletableFuture.completedFuture(own.encode())
+                .thenCompose(request -> call(url, CALL, request))
+                .thenApply(answer -> StoreClaim.decode(answer.body()))
+                .exceptionallyCompose(failure -> isRejection(failure)
+                        ? call(url, PeerCallNames.MEMBERS, Bytes.EMPTY)
+                                .thenApply(list ->
+                                        StoreClaim.of(url, list.clusterId(), MemberRecords.decodeList(list.body())))
+                        : CompletableFuture.failedFuture(failure))
+                .whenComplete((answer, failure) -> later(0, () -> finish(url, round, began, answer, failure)));
+    }
+
+    private boolean isConnected(String url) {
+        return member.membership().members().stream()
+                .anyMatch(peer ->
+                        peer.peerUrls().contains(url) && peers.transport().connectedNanos(peer.id()) >= 0);
+    }
+
+    private CompletableFuture<Answer> call(String url, String name, Bytes request) {
+        CompletableFuture<Answer> call = remote.send(url, name, request, TIMEOUT_NANOS);
+        calls.put(url, call);
+        if (closed) {
+            call.cancel(false);
+        }
+        return call;
+    }
+
+    private synchronized void finish(
+            String url, int round, long began, @Nullable StoreClaim answer, @Nullable Throwable failure) {
+        if (answer != null) {
+            act(check.answered(url, round, answer), answer);
+        } else {
+            boolean timedOut = environment.clock().monotonicNanos() - began > TIMEOUT_NANOS * 9 / 10;
+            check.unanswered(url, round, silenceOf(reasonOf(failure), timedOut));
+        }
+        boolean starting = !check.own().serves();
+        maybeServe();
+        askAfter(starting ? STARTING_MILLIS : SERVING_MILLIS, url);
+    }
+
+    private static Silence silenceOf(@Nullable Reason reason, boolean timedOut) {
+        if (reason == Reason.UNKNOWN_OUTCOME) {
+            return timedOut ? Silence.STALLED : Silence.UNREACHABLE;
+        }
+        return timedOut || reason == null ? Silence.UNREACHABLE : Silence.ABSENT;
+    }
+
+    private static boolean isRejection(Throwable failure) {
+        return reasonOf(failure) == Reason.NOT_HANDLED || reasonOf(failure) == Reason.REFUSED;
+    }
+
+    private static @Nullable Reason reasonOf(@Nullable Throwable failure) {
+        return failure != null && EtcdException.causeOf(failure) instanceof PeerCallException known
+                ? known.reason()
+                : null;
+    }
+
+    private void act(Verdict verdict, StoreClaim other) {
+        if (verdict == Verdict.YIELD) {
+            BootException refusal = refusal(config, check.own().kind(), other.name(), /* hasWritten= */ true);
+            if (cleared.completeExceptionally(refusal)) {
+                later(0, () -> environment.faults().fail(refusal));
+            }
+        } else if (verdict == Verdict.REPORT
+                && (otherStores.size() < REPORTS_MAX || otherStores.containsKey(other.name()))) {
+            otherStores.put(other.name(), environment.clock().monotonicNanos());
+        }
+    }
+
+    /** @param hasWritten whether a member without data has already written its first log entries */
+    private static BootException refusal(MemberConfig config, Kind own, String other, boolean hasWritten) {
+        String self = config.name() + " in data dir " + config.storage().dataDir();
+        if (own == Kind.EMPTY) {
+            return new BootException(self + " would bootstrap a second store beside " + other + ", which holds a store"
+                    + " that has run alone. To grow that store into the cluster, stop all instances, "
+                    + (hasWritten ? "delete this data dir, which has no keys, " : "")
+                    + "and start all with autopilot=true");
+        }
+        return new BootException(self + " holds a store that has run alone, but " + other + " holds another store, and"
+                + " stores cannot be merged. To grow this store into the cluster, stop all instances, move the data"
+                + " dirs of the others to a safe place, and start all with autopilot=true. To keep it apart, remove"
+                + " initial-cluster");
+    }
+
+    private synchronized List<Problem> problems() {
+        long now = environment.clock().monotonicNanos();
+        otherStores.values().removeIf(seen -> now - seen > REPORT_NANOS);
+        return otherStores.keySet().stream()
+                .map(other -> ProblemCode.MEMBERS_OTHER_STORE.of(
+                        other, "shares an initial cluster with " + other + ", which holds another store"))
+                .toList();
+    }
+
+    @Override
+    public void begun(Problem problem) {
+        LOG.atError()
+                .addKeyValue("code", problem.code())
+                .addKeyValue("error", problem.cause())
+                .addKeyValue("remedy", problem.remedy())
+                .log("split brain: two stores can grant the same lock");
+    }
+
+    private void askAfter(long millis, String url) {
+        later(millis, () -> ask(url));
+    }
+
+    private void later(long millis, Runnable task) {
+        try {
+            if (!closed) {
+                environment.timer().schedule(task, millis, TimeUnit.MILLISECONDS);
+            }
+        } catch (RejectedExecutionException stopped) {
+            closed = true;
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        calls.values().forEach(call -> call.cancel(false));
+    }
+}

@@ -1,0 +1,199 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.Entry;
+import dev.quorate.Quorate;
+import dev.quorate.api.inbound.Cluster;
+import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.server.boot.BootException;
+import dev.quorate.server.embed.EmbeddedMember;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Embedded instances get one initial cluster, and some of them have run alone on a plain {@code file:} URL before. */
+@Timeout(120)
+@Tag("slow")
+class PlainStoreTest {
+    private final Map<String, String> urls = new TreeMap<>(Map.of("a", url(), "b", url(), "c", url()));
+    private final List<EmbeddedMember> launched = new CopyOnWriteArrayList<>();
+    private String transport = "http";
+
+    @TempDir
+    Path work;
+
+    @AfterEach
+    void close() {
+        launched.forEach(EmbeddedMember::close);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "grpc"})
+    void newInstancesYieldToAPlainStoreWhetherTheyStartBeforeOrAfterIt(String name) {
+        transport = name;
+        runAlone("a");
+        EmbeddedMember early = launch("b");
+        EmbeddedMember a = start(builder("a"));
+
+        assertThat(early.failure().toCompletableFuture().join())
+                .isInstanceOf(BootException.class)
+                .hasMessageContainingAll("b in data dir", "a at " + urls.get("a"), "delete this", "autopilot=true");
+        assertThatThrownBy(() -> start(builder("c")))
+                .isInstanceOf(BootException.class)
+                .hasMessageContainingAll("c in data dir", "a at " + urls.get("a"), "autopilot=true");
+        assertThat(work.resolve("c").resolve("member")).doesNotExist();
+        assertThat(a.client().get("owner").map(Entry::text)).contains("a");
+    }
+
+    @Test
+    void aPlainStoreYieldsToARunningClusterAndStillOpensAlone() {
+        runAlone("a");
+        EmbeddedMember b = launch("b");
+        CompletableFuture.allOf(b.ready(), launch("c").ready()).join();
+
+        assertThatThrownBy(() -> start(builder("a")))
+                .isInstanceOf(BootException.class)
+                .hasMessageContainingAll("a in data dir", "holds another store", "autopilot=true");
+        assertThat(b.client().put("still", "running")).isPositive();
+        try (Quorate alone = Quorate.open("file:" + work.resolve("a"))) {
+            assertThat(alone.get("owner").map(Entry::text)).contains("a");
+        }
+    }
+
+    @Test
+    void aPlainStoreYieldsToAnotherOneWithTheSameIds() {
+        runAlone("a");
+        runAlone("b");
+        EmbeddedMember a = start(builder("a"));
+
+        assertThatThrownBy(() -> start(builder("b")))
+                .hasMessageContainingAll("b in data dir", "a at " + urls.get("a") + " holds another store");
+        assertThat(a.client().put("still", "running")).isPositive();
+    }
+
+    @Test
+    void aPlainStoreDoesNotServeWhileAListedPeerHangs() throws IOException {
+        runAlone("a");
+        EmbeddedMember a;
+        int port = URI.create(urls.getOrDefault("b", "")).getPort();
+        try (ServerSocket hung = new ServerSocket(port, 8, InetAddress.getByName("127.0.0.1"))) {
+            hung.setSoTimeout(60_000);
+            a = launch("a");
+            try (Socket first = hung.accept();
+                    Socket retry = hung.accept()) {
+                assertThat(retry.getPort()).isNotEqualTo(first.getPort());
+                assertThat(a.ready()).isNotDone();
+            }
+        }
+        a.ready().join();
+    }
+
+    @Test
+    void twoRunningStoresKeepServingAndBothReportTheOther() {
+        EmbeddedMember b = launch("b");
+        EmbeddedMember c = launch("c");
+        CompletableFuture.allOf(b.ready(), c.ready()).join();
+        start(builder("a").initialCluster("a=" + urls.get("a"))).close();
+        EmbeddedMember a = start(builder("a"));
+
+        Conditions.await(
+                "both reports",
+                () -> otherStores(a).size() == 2 && !otherStores(b).isEmpty());
+        assertThat(otherStores(b)).containsExactly("a at " + urls.get("a"));
+        assertThat(a.client().put("still", "running")).isPositive();
+        assertThat(b.client().put("still", "running")).isPositive();
+    }
+
+    @Test
+    void aPlainStoreWithTheFullListCanStillAddMembersByHand() {
+        urls.remove("c");
+        runAlone("a");
+        EmbeddedMember a = start(builder("a"));
+        Cluster cluster = a.client().services().cluster();
+        long id = cluster.memberList(true).join().members().get(0).id();
+        cluster.memberUpdate(id, List.of(urls.getOrDefault("a", ""))).join();
+        cluster.memberAdd(List.of(urls.getOrDefault("b", "")), false).join();
+
+        EmbeddedMember b = start(builder("b").settings(Map.of("initial-cluster-state", "existing")));
+
+        assertThat(b.client().get("owner").map(Entry::text)).contains("a");
+        assertThat(otherStores(a)).isEmpty();
+        assertThat(otherStores(b)).isEmpty();
+    }
+
+    @Test
+    void instancesWithoutTheAutopilotYieldToAPlainStoreThatWaitsToGrow() throws InterruptedException {
+        runAlone("a");
+        Thread growing =
+                new Thread(() -> assertThatThrownBy(() -> start(builder("a").settings(Map.of("autopilot", "true"))))
+                        .isInstanceOf(BootException.class));
+        growing.start();
+        try {
+            assertThatThrownBy(() -> start(builder("b"))).hasMessageContaining("second store beside a at");
+        } finally {
+            growing.interrupt();
+            growing.join();
+        }
+    }
+
+    private static List<String> otherStores(EmbeddedMember member) {
+        return member.client().services().problems().stream()
+                .filter(ProblemCode.MEMBERS_OTHER_STORE::is)
+                .map(Problem::subject)
+                .toList();
+    }
+
+    private static String url() {
+        return "http://127.0.0.1:" + FreePort.next();
+    }
+
+    private void runAlone(String name) {
+        try (Quorate alone = Quorate.open("file:" + work.resolve(name))) {
+            alone.put("owner", name);
+        }
+    }
+
+    private EmbeddedMember start(EmbeddedMember.Builder builder) {
+        EmbeddedMember member = builder.start(Duration.ofSeconds(60));
+        launched.add(member);
+        return member;
+    }
+
+    private EmbeddedMember launch(String name) {
+        EmbeddedMember member = builder(name).launch();
+        launched.add(member);
+        return member;
+    }
+
+    private EmbeddedMember.Builder builder(String name) {
+        return EmbeddedMember.on(work.resolve(name))
+                .name(name)
+                .initialCluster(urls.entrySet().stream().map(Object::toString).collect(Collectors.joining(",")))
+                .peerTransport(transport)
+                .memoryBytes(64 << 20)
+                .settings(Map.of("heartbeat-interval", "50", "election-timeout", "500"));
+    }
+}
