@@ -302,10 +302,7 @@ public final class RunningMember implements AutoCloseable {
     @API(status = API.Status.INTERNAL)
     public Progress progress() {
         Member member = Objects.requireNonNull(lifecycle.member());
-        return new Progress(
-                member.settings().clusterId(),
-                member.settings().memberId(),
-                member.state().store().revision());
+        return new Progress(member.settings().clusterId(), member.settings().memberId(), member.revision());
     }
 
     /** Lets TTLs pass although this member restarts with its application, and returns this member. */

@@ -5,7 +5,6 @@ import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;
-import dev.quorate.server.raft.start.RaftStartup;
 import dev.quorate.server.space.DiskFullException;
 import java.io.SyncFailedException;
 import java.util.Arrays;
@@ -63,9 +62,7 @@ enum Recovery {
     }
 
     private static boolean isLasting(Throwable cause) {
-        return cause instanceof MemberRemovedException
-                || cause instanceof ChecksumException
-                || RaftStartup.isCorruptWal(cause);
+        return cause instanceof MemberRemovedException || cause instanceof ChecksumException;
     }
 
     private static boolean isShortage(Throwable cause) {
