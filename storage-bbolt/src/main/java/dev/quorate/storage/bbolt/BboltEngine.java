@@ -51,7 +51,7 @@ final class BboltEngine implements StorageEngine {
     private volatile View view; // replaced under writing
     private volatile Bytes stamp; // replaced under writing
     private volatile long durableMark;
-    private volatile @Nullable RuntimeException failure;
+    private volatile @Nullable Throwable failure;
     private volatile boolean closed;
 
     private BboltEngine(
@@ -128,14 +128,11 @@ final class BboltEngine implements StorageEngine {
             }
             batch.forEach(new Check());
             pending = before.pending();
-            boolean whole = false;
             try {
                 pending.add(batch, before.batch() + 1);
-                whole = true;
-            } finally {
-                if (!whole) {
-                    failure = new IllegalStateException("a batch was written only partially");
-                }
+            } catch (RuntimeException | Error e) { // the batch is written only partially
+                failure = e;
+                throw e;
             }
             view = new View(before.version(), before.committing(), pending, before.batch() + 1, mark);
         }
@@ -181,7 +178,7 @@ final class BboltEngine implements StorageEngine {
 
     private void check() {
         checkOpen();
-        RuntimeException before = failure;
+        Throwable before = failure;
         if (before != null) {
             throw new StorageException("an earlier write to the store " + file + " has failed", before);
         }
@@ -260,18 +257,11 @@ final class BboltEngine implements StorageEngine {
                 rows.put(names.get(bucket), changes.all(bucket));
             }
         }
-        boolean whole = false;
         try {
-            Version next = store.commit(rows, mark, true, phases);
-            whole = true;
-            return next;
-        } catch (RuntimeException e) {
+            return store.commit(rows, mark, true, phases);
+        } catch (RuntimeException | Error e) {
             failure = e;
             throw e;
-        } finally {
-            if (!whole && failure == null) {
-                failure = new IllegalStateException("a commit was interrupted by an error");
-            }
         }
     }
 

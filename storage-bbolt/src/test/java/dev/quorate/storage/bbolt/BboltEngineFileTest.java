@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.platform.Clock;
+import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.CommitSettings;
 import dev.quorate.api.storage.StorageException;
@@ -12,6 +14,7 @@ import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.storage.contract.NumberedBatches;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +46,23 @@ final class BboltEngineFileTest {
             batch.put(NumberedBatches.ROWS, Bytes.utf8("row" + i), Bytes.wrap(new byte[200 + round % 7]));
         }
         return batch;
+    }
+
+    @Test
+    void namesTheErrorThatHasInterruptedACommit() {
+        OutOfMemoryError error = new OutOfMemoryError("Java heap space");
+        Clock failing = (Clock) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Clock.class}, (proxy, method, arguments) -> {
+                    throw error;
+                });
+        open().close();
+        CommitPhases phases = new CommitPhases(failing, Metrics.NONE);
+        try (BboltEngine engine =
+                BboltEngine.open(new LocalDisk(true), directory, NumberedBatches.BUCKETS, SETTINGS, phases)) {
+            engine.write(batch(1), 1);
+            assertThatThrownBy(engine::flush).isSameAs(error);
+            assertThatThrownBy(() -> engine.write(batch(2), 2)).cause().isSameAs(error);
+        }
     }
 
     @Test

@@ -69,7 +69,7 @@ final class MvStoreEngine implements StorageEngine {
     private volatile long unsyncedBytes; // of the commit in progress
     private volatile int valueBytesMax; // since the store was opened; changed under writing
     private volatile boolean dense;
-    private volatile @Nullable RuntimeException failure;
+    private volatile @Nullable Throwable failure;
     private volatile boolean closed;
 
     @SuppressWarnings("unchecked") // creates an array of maps
@@ -134,7 +134,6 @@ final class MvStoreEngine implements StorageEngine {
                 throw new IllegalArgumentException("mark " + nextMark + " follows " + mark);
             }
             batch.forEach(new Check());
-            boolean whole = false;
             try {
                 batch.forEach(new Changes());
                 mark = nextMark;
@@ -143,13 +142,11 @@ final class MvStoreEngine implements StorageEngine {
                 } else {
                     marks.put(MARK_KEY, markRow());
                 }
-                whole = true;
             } catch (MVStoreException e) {
                 throw failed("cannot write to", e);
-            } finally {
-                if (!whole && failure == null) {
-                    failure = new IllegalStateException("a batch was written only partially");
-                }
+            } catch (RuntimeException | Error e) { // the batch is written only partially
+                failure = e;
+                throw e;
             }
         }
         Committer background = committer;
@@ -227,7 +224,7 @@ final class MvStoreEngine implements StorageEngine {
         if (closed) {
             throw new IllegalStateException("the store is closed");
         }
-        RuntimeException before = failure;
+        Throwable before = failure;
         if (before != null) {
             throw new StorageException("an earlier write to the store " + file + " has failed", before);
         }
