@@ -100,6 +100,7 @@ public final class RocksEngineProvider implements StorageEngineProvider {
         }
     }
 
+    @SuppressWarnings("StaticAssignmentOfThrowable") // the library reports its cause only at the first attempt
     private static void loadFromJar() {
         Throwable failure = unpackedFailure;
         if (failure == null) {
