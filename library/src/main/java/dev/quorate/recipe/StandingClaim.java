@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.recipe;
 
-import org.jspecify.annotations.Nullable;
 import dev.quorate.api.error.EtcdException;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces each claim that ends, until it is closed: a candidate of an election, or a registration. Thread-safe.
