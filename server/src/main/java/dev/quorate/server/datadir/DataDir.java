@@ -48,7 +48,7 @@ import org.slf4j.Logger;
  * DATA/member/had-log       empty; shows that a member has run with a log, wherever that is
  * DATA/member/split-brain   empty; the member does not start, see {@code LostDataGuard}
  * DATA/member/LOCK          locked while a process runs on it; each lock file then has an {@link OwnerRecord}
- * DATA/moving.lock          locked while the autopilot moves {@code member}
+ * DATA/moving.lock          locked while the autopilot or a migration moves {@code member}
  * DATA/restoring.tmp/       the member that a restore writes
  * </pre>
  */
@@ -479,11 +479,17 @@ public final class DataDir implements AutoCloseable {
      * this method returns, the member starts with either the old or the new data.
      *
      * @param data the data directory of the member; may contain no member yet
-     * @throws BootException if a directory cannot be renamed
+     * @throws BootException if the member runs, or if a directory cannot be renamed
      */
     public static void replaceMember(Path data) {
+        DirectoryLock lock = new DirectoryLock();
         try {
-            MemberReplacement.commit(data);
+            lock.whileMoving(data, () -> {
+                try (lock) { // fails if the member runs; no other one can start until the move has ended
+                    new DataDir(data, null, Mode.READ, lock).acquire();
+                }
+                MemberReplacement.commit(data);
+            });
         } catch (IOException e) {
             throw new BootException("cannot replace the member in " + data + ": " + FailureText.of(e), e);
         }

@@ -61,8 +61,11 @@ public final class DirectoryLock implements AutoCloseable {
         moving = true;
         try (guard) {
             release();
-            move.run();
-            Files.deleteIfExists(file);
+            try {
+                move.run();
+            } finally {
+                Files.deleteIfExists(file); // after a command under sudo, the member could not open it
+            }
         } finally {
             moving = false;
         }

@@ -295,7 +295,6 @@ public final class MemberImport implements AutoCloseable {
     private void commit() {
         made.close();
         Ownership.giveNewMember(data, aside, null);
-        DataDir.openReadOnly(data, null).close(); // it may have been started meanwhile
         DataDir.replaceMember(data);
     }
 

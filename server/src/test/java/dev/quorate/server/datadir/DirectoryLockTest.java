@@ -224,6 +224,20 @@ class DirectoryLockTest {
     }
 
     @Test
+    void aMemberIsReplacedOnlyUnderTheLock() throws IOException {
+        DataDir.open(DataDir.newMember(data), null).close();
+        try (DataDir running = DataDir.open(data, null)) {
+            readAllFiles();
+            assertThatThrownBy(() -> DataDir.replaceMember(data)).hasMessageContaining("is in use");
+            assertThat(running.problems()).isEmpty();
+            assertThat(DataDir.keptMember(data)).doesNotExist();
+            assertThat(data.resolve("moving.lock")).doesNotExist();
+        }
+        DataDir.replaceMember(data);
+        assertThat(DataDir.keptMember(data)).exists();
+    }
+
+    @Test
     void staysLockedBetweenMembersAndWhileTheMemberMoves() throws IOException {
         DirectoryLock lock = new DirectoryLock();
         try (lock) {
