@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +61,7 @@ class PlainStoreTest {
 
         assertThat(early.failure().toCompletableFuture().join())
                 .isInstanceOf(BootException.class)
-                .hasMessageContainingAll("b in data dir", "a at " + urls.get("a"), "delete this", "autopilot=true");
+                .hasMessageContainingAll("b in data dir", "a at " + urls.get("a"), "move this", "autopilot=true");
         assertThatThrownBy(() -> start(builder("c")))
                 .isInstanceOf(BootException.class)
                 .hasMessageContainingAll("c in data dir", "a at " + urls.get("a"), "autopilot=true");
@@ -69,15 +70,30 @@ class PlainStoreTest {
     }
 
     @Test
-    void aPlainStoreYieldsToARunningClusterAndStillOpensAlone() {
+    void aPlainStoreYieldsToARunningClusterAndStillOpensAlone() throws IOException {
         runAlone("a");
         EmbeddedMember b = launch("b");
         CompletableFuture.allOf(b.ready(), launch("c").ready()).join();
 
         assertThatThrownBy(() -> start(builder("a")))
                 .isInstanceOf(BootException.class)
-                .hasMessageContainingAll("a in data dir", "holds another store", "autopilot=true");
+                .hasMessageContainingAll("a in data dir", "holds another store", "autopilot=true", "To keep the other");
         assertThat(b.client().put("still", "running")).isPositive();
+        try (Quorate alone = Quorate.open("file:" + work.resolve("a"))) {
+            assertThat(alone.get("owner").map(Entry::text)).contains("a");
+        }
+        Files.move(work.resolve("a"), work.resolve("away"));
+        assertThat(start(builder("a")).client().get("still")).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"default", "A"})
+    void aPlainStoreIsRefusedUnderANameThatIsNotListed(String name) {
+        runAlone("a");
+
+        assertThatThrownBy(() -> start(builder("a").name(name)))
+                .isInstanceOf(BootException.class)
+                .hasMessageContainingAll(name + " is not in initial-cluster", "[a, b, c]", "autopilot=true");
         try (Quorate alone = Quorate.open("file:" + work.resolve("a"))) {
             assertThat(alone.get("owner").map(Entry::text)).contains("a");
         }

@@ -80,11 +80,19 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
                 : config.seeds().members().entrySet().stream()
                         .filter(seed -> !seed.getKey().equals(config.name()))
                         .flatMap(seed -> seed.getValue().stream())
+                        .filter(url -> !config.peers().advertiseUrls().contains(url))
                         .distinct()
                         .toList();
         Kind kind = listed.isEmpty() || config.cluster().forceNew() ? Kind.MEMBER : kindOf(stored, founders);
         StoreClaim own = claim(config, kind, stored.identity());
-        urls = remote.isEmbedded() && !config.peers().listenUrls().isEmpty() ? listed : List.of();
+        boolean listens = !config.peers().listenUrls().isEmpty();
+        if (remote.isEmbedded() && !listens && kind == Kind.STARTING_PLAIN) { // the others could not find it
+            throw new BootException("data dir " + config.storage().dataDir() + " holds a store that has run alone, and"
+                    + " its name " + config.name() + " is not in initial-cluster. To grow this store into the cluster,"
+                    + " set name to one of " + config.seeds().members().keySet() + ", and start all with"
+                    + " autopilot=true. To keep it apart, remove initial-cluster");
+        }
+        urls = remote.isEmbedded() && listens ? listed : List.of();
         check = new StoreCheck(urls.isEmpty() ? own.serving() : own, urls);
     }
 
@@ -262,13 +270,13 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
         if (own == Kind.EMPTY) {
             return new BootException(self + " would bootstrap a second store beside " + other + ", which holds a store"
                     + " that has run alone. To grow that store into the cluster, stop all instances, "
-                    + (hasWritten ? "delete this data dir, which has no keys, " : "")
+                    + (hasWritten ? "move this data dir away, " : "")
                     + "and start all with autopilot=true");
         }
         return new BootException(self + " holds a store that has run alone, but " + other + " holds another store, and"
                 + " stores cannot be merged. To grow this store into the cluster, stop all instances, move the data"
-                + " dirs of the others to a safe place, and start all with autopilot=true. To keep it apart, remove"
-                + " initial-cluster");
+                + " dirs of the others to a safe place, and start all with autopilot=true. To keep the other store, move"
+                + " this data dir away. To keep both apart, remove initial-cluster");
     }
 
     private synchronized List<Problem> problems() {
