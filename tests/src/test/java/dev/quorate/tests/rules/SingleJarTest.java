@@ -76,7 +76,8 @@ class SingleJarTest {
             }
         }
         // The JUnit extension may use only the offered API. Its port has one service file, which no other can replace.
-        assertThat(readers).containsExactlyInAnyOrder("Adapters.java", "TestCertificate.java");
+        // Logs only predicts whether SLF4J finds its own provider, so it must miss a lost service file too.
+        assertThat(readers).containsExactlyInAnyOrder("Adapters.java", "TestCertificate.java", "Logs.java");
         String serviceFile = "resources/META-INF/services/dev.quorate.api.security.TlsProvider";
         assertThat(sourceRoots())
                 .filteredOn(root -> Files.exists(root.resolve(serviceFile)))
