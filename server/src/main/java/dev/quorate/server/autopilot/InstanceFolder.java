@@ -3,6 +3,7 @@ package dev.quorate.server.autopilot;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.snapshot.SnapshotImage;
+import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
@@ -375,6 +376,8 @@ public final class InstanceFolder implements InstanceStore {
     }
 
     private AutopilotException failure(String action, IOException cause) {
-        return new AutopilotException("cannot " + action + " data dir " + data + ": " + FailureText.of(cause));
+        var failure = new AutopilotException("cannot " + action + " data dir " + data + ": " + FailureText.of(cause));
+        failure.initCause(ChecksumException.isIn(cause) ? null : cause); // a corrupt copy must not mark the member
+        return failure;
     }
 }

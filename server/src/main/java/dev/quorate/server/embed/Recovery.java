@@ -6,10 +6,14 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;
 import dev.quorate.server.space.DiskFullException;
+import java.io.IOException;
 import java.io.SyncFailedException;
+import java.net.SocketException;
+import java.nio.file.FileSystemException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 enum Recovery {
     /** The autopilot goes on at the next startup. */
     REJOIN,
-    /** The member has lacked disk space, memory or file descriptors. */
+    /** The member has lacked disk space, memory or file descriptors, or has met an error that looks the same. */
     RESTART,
     /** This JVM cannot run the member again, but another one may. */
     NEW_PROCESS,
@@ -27,10 +31,14 @@ enum Recovery {
 
     private static final int CAUSES_MAX = 16;
 
-    /** The JDK and RocksDB report the system's error only as text. */
+    /** The JDK throws exactly these for an error of the system, unless a subclass names it, such as a missing file. */
+    private static final Set<Class<?>> SYSTEM_ERRORS =
+            Set.of(IOException.class, FileSystemException.class, SocketException.class);
+
+    /** Other libraries have only a text. RocksDB begins it with its failed step, which no locale translates. */
     private static final Pattern SHORTAGE =
             Pattern.compile("(?i)no space left|not enough space on the disk|disk quota exceeded|too many open files"
-                    + "|out of memory|cannot allocate memory");
+                    + "|out of memory|cannot allocate memory|while (open a file for )?appending");
 
     private static final Pattern ROCKSDB_SYNC = Pattern.compile("(?i)while f(data)?sync");
 
@@ -51,10 +59,12 @@ enum Recovery {
             return OPERATOR;
         } else if (causes.stream().anyMatch(LinkageError.class::isInstance)) {
             return NEW_PROCESS; // the JVM never retries a class, even if a shortage has kept it from loading
-        } else if (causes.stream().noneMatch(Recovery::isShortage)) {
-            return causes.stream().anyMatch(Error.class::isInstance) ? NEW_PROCESS : OPERATOR;
+        } else if (Stream.concat(causes.stream(), later.stream()).anyMatch(Recovery::isFailedSync)) {
+            return NEW_PROCESS;
+        } else if (causes.stream().anyMatch(Recovery::isShortage)) {
+            return RESTART;
         }
-        return Stream.concat(causes.stream(), later.stream()).anyMatch(Recovery::isFailedSync) ? NEW_PROCESS : RESTART;
+        return causes.stream().anyMatch(Error.class::isInstance) ? NEW_PROCESS : OPERATOR;
     }
 
     private static Stream<Throwable> causesOf(Throwable failure) {
@@ -65,9 +75,12 @@ enum Recovery {
         return cause instanceof MemberRemovedException || cause instanceof ChecksumException;
     }
 
+    /** The JDK hides the number of a system error, and the locale translates its text, so each such error counts. */
     private static boolean isShortage(Throwable cause) {
         return cause instanceof OutOfMemoryError
                 || cause instanceof DiskFullException
+                || (SYSTEM_ERRORS.contains(cause.getClass())
+                        && Arrays.stream(cause.getStackTrace()).limit(1).anyMatch(Recovery::isOfJdk))
                 || SHORTAGE.matcher(FailureText.of(cause)).find();
     }
 
@@ -79,7 +92,10 @@ enum Recovery {
         return cause instanceof SyncFailedException
                 || ROCKSDB_SYNC.matcher(FailureText.of(cause)).find()
                 || Arrays.stream(cause.getStackTrace())
-                        .anyMatch(frame ->
-                                frame.getMethodName().equals("force") && "java.base".equals(frame.getModuleName()));
+                        .anyMatch(frame -> frame.getMethodName().equals("force") && isOfJdk(frame));
+    }
+
+    private static boolean isOfJdk(StackTraceElement frame) {
+        return "java.base".equals(frame.getModuleName());
     }
 }

@@ -208,6 +208,7 @@ final class RestartingStore {
             LOG.error(reason);
             closed = true;
             release();
+            ended.complete(true); // a listener may exit the JVM, and so wait for a shutdown hook that closes the store
             if (recovery == Recovery.NEW_PROCESS) {
                 services.requestNewProcess(reason);
             }

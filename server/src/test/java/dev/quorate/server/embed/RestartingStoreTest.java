@@ -2,7 +2,9 @@
 package dev.quorate.server.embed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.quorate.Change;
@@ -18,7 +20,9 @@ import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -67,6 +71,14 @@ class RestartingStoreTest {
         return new UncheckedIOException("cannot write", new IOException(message));
     }
 
+    /** Returns a failure as a system call of the JDK throws it. */
+    private static RuntimeException system(String call, IOException failure) {
+        failure.setStackTrace(new StackTraceElement[] {
+            new StackTraceElement(null, "java.base", null, "sun.nio.ch.FileChannelImpl", call, null, -1)
+        });
+        return new UncheckedIOException("cannot write", failure);
+    }
+
     private void fail(Quorate store, Throwable fault) {
         atWrite.set(fault);
         assertThatThrownBy(() -> store.put("unknown", "")).isInstanceOf(QuorateException.class);
@@ -85,7 +97,12 @@ class RestartingStoreTest {
     }
 
     static Stream<Throwable> shortages() {
-        return Stream.of(io(FULL), io("Too many open files"), new OutOfMemoryError("Java heap space"));
+        return Stream.of(
+                io("Too many open files"),
+                system("write", new IOException("Aucun espace disponible sur le périphérique")),
+                system("open", new FileSystemException("0.wal", null, "Zu viele offene Dateien")),
+                io("While appending to file: 000012.sst: Aucun espace disponible sur le périphérique"),
+                new OutOfMemoryError("Java heap space"));
     }
 
     @ParameterizedTest
@@ -135,14 +152,12 @@ class RestartingStoreTest {
     }
 
     static Stream<Arguments> lastingFaults() {
-        RuntimeException sync = io(FULL);
-        sync.getCause().setStackTrace(new StackTraceElement[] {
-            new StackTraceElement(null, "java.base", null, "sun.nio.ch.FileChannelImpl", "force", null, -1)
-        });
         return Stream.of(
-                Arguments.of(sync, FULL, true),
+                Arguments.of(system("force", new IOException(FULL)), FULL, true),
+                Arguments.of(system("force", new IOException("Input/output error")), "Input/output error", true),
                 Arguments.of(new ExceptionInInitializerError(io("Too many open files")), "open files", true),
-                Arguments.of(io("Input/output error"), "Input/output error", false),
+                Arguments.of(system("open", new NoSuchFileException("0.wal")), "0.wal", false),
+                Arguments.of(io("unknown record"), "unknown record", false),
                 Arguments.of(new UncheckedIOException(new ChecksumException("bad block", null)), "bad block", false));
     }
 
@@ -160,7 +175,27 @@ class RestartingStoreTest {
             assertThatThrownBy(watch.ended().toCompletableFuture()::get).hasMessageContaining(cause);
             hold.lost().toCompletableFuture().get();
         }
-        assertThat(request.isDone()).isEqualTo(newProcessHelps);
+        if (newProcessHelps) {
+            assertThat(request.get()).contains(cause);
+        } else {
+            assertThat(request).isNotDone();
+        }
+    }
+
+    /** A listener that calls {@code System.exit} waits like this for a shutdown hook. */
+    @Test
+    void closesWhileTheListenerForANewProcessWaitsForThat() throws Exception {
+        Quorate store = open("");
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        store.services().health().whenNewProcessIsNeeded(reason -> {
+            CompletableFuture.runAsync(store::close).join();
+            closed.complete(null);
+        });
+        atWrite.set(new StackOverflowError());
+        catchThrowable(() -> store.put("k", ""));
+
+        closed.get();
+        assertThatCode(() -> open("").close()).doesNotThrowAnyException();
     }
 
     @ParameterizedTest
