@@ -24,6 +24,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -147,6 +148,22 @@ class RestartingStoreTest {
             assertThatThrownBy(() -> Quorate.open("file:" + data())).hasMessageContaining("in use");
         }
         try (Quorate store = Quorate.open("file:" + data())) {
+            assertThat(store.get("k")).isPresent();
+        }
+    }
+
+    @Test
+    void restartsAgainAfterTheAutopilotHasMetAnErrorOfTheSystem() throws IOException {
+        Path record = data().resolve("member/autopilot");
+        try (Quorate store = open("?autopilot=true")) {
+            store.put("k", "kept");
+            Path saved = Files.move(record, folder.resolve("saved"));
+            Files.createDirectory(record);
+            atLaunch.add(() -> {});
+            atLaunch.add(() -> assertThatCode(() -> Files.move(saved, record, StandardCopyOption.REPLACE_EXISTING))
+                    .doesNotThrowAnyException());
+            fail(store, io(FULL));
+
             assertThat(store.get("k")).isPresent();
         }
     }
