@@ -35,7 +35,6 @@ final class AutopilotGrowth {
     /** Ends with a whole cluster that has all writes of the wanted store. */
     void run() {
         pods.forEach(world::stop);
-        world.setQuiet(true); // a plain store whose log has its first entry, but no term, never gets a leader
         usePlain(holder);
         InstanceDirectory stale = copyOf(holder, holder);
         if (world.dice(2) == 0) {

@@ -8,6 +8,7 @@ import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
+import dev.quorate.raft.spi.HardState;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.InitialCluster;
@@ -83,7 +84,11 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
      * @throws BootException if entries are missing, and the configuration describes another cluster
      */
     static List<Member> membersOfTornLog(MemberConfig config, Identity identity, StoredLog log) {
-        if (log.state().term() != 1 || log.snapshot().index() != 0) {
+        // The first hard state follows the first entry. A member that joins has that entry from a leader.
+        boolean lacksState = log.state().equals(HardState.EMPTY)
+                && !log.entries().isEmpty()
+                && config.cluster().initialState() == ClusterConfig.State.NEW;
+        if ((log.state().term() != 1 && !lacksState) || log.snapshot().index() != 0) {
             return List.of();
         }
         List<Long> added = new ArrayList<>();
