@@ -91,7 +91,10 @@ final class Growth {
             throw new AutopilotException(Sentences.growthBesideData(parts.self(), holders));
         }
         // A store that keeps its name and peer URLs is a member as it is, and so need not wait for absent seeds.
-        boolean isAnswered = keepsIdentity ? survey.refusals().isEmpty() : survey.isComplete();
+        // A stalled seed is not absent, and may hold a store that serves.
+        boolean areOthersAbsent =
+                survey.refusals().isEmpty() && survey.stalled().isEmpty();
+        boolean isAnswered = keepsIdentity ? areOthersAbsent : survey.isComplete();
         if (!isAnswered) {
             parts.notices().waitFor(Sentences.growthWaits(survey), Sentences.growthRemedy(survey));
         } else if (hasListened && keepsIdentity) {

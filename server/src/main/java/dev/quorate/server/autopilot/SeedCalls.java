@@ -64,19 +64,20 @@ final class SeedCalls {
                 .asRequest(self.seeds().toString(), self.config().cluster().token())
                 .encode();
         Survey survey = new Survey(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+        long beganMillis = millis();
         List<CompletableFuture<?>> calls = new ArrayList<>();
         self.seeds().members().forEach((name, urls) -> {
             if (!name.equals(self.config().name())) {
                 calls.add(ask(urls, request)
                         .thenApply(Report::decode)
-                        .whenComplete((answer, failure) -> add(survey, name, answer, failure))
+                        .whenComplete((answer, failure) -> add(survey, name, beganMillis, answer, failure))
                         .toCompletableFuture());
             }
         });
         for (String url : further) {
             calls.add(ask(List.of(url), request)
                     .thenAccept(answer -> remember(Report.decode(answer)))
-                    .whenComplete((none, failure) -> add(survey, url, null, failure))
+                    .whenComplete((none, failure) -> add(survey, url, beganMillis, null, failure))
                     .toCompletableFuture());
         }
         CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
@@ -96,8 +97,12 @@ final class SeedCalls {
     }
 
     private CompletionStage<Bytes> ask(List<String> urls, Bytes request) {
-        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(2 * self.electionMillis());
+        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis());
         return firstAnswer(urls, url -> ports.network().ask(url, request, timeoutNanos));
+    }
+
+    private long timeoutMillis() {
+        return 2 * self.electionMillis();
     }
 
     /** Returns the answer of the first URL that has one. All are called at once, so that a round takes one timeout. */
@@ -108,14 +113,20 @@ final class SeedCalls {
                 .orElseThrow();
     }
 
-    private synchronized void add(Survey survey, String name, @Nullable Report answer, @Nullable Throwable failure) {
+    private synchronized void add(
+            Survey survey, String name, long beganMillis, @Nullable Report answer, @Nullable Throwable failure) {
         if (answer != null && answer.instance().name().equals(name)) {
             survey.answers().put(name, answer);
         } else if (answer != null) {
             survey.silences().put(name, "its URL leads to " + answer.instance().name());
         } else if (failure != null) {
             Throwable cause = EtcdException.causeOf(failure);
-            switch (cause instanceof PeerCallException known ? known.reason() : Reason.UNREACHABLE) {
+            Reason reason = cause instanceof PeerCallException known ? known.reason() : Reason.UNREACHABLE;
+            // A proxy in front of an absent seed accepts the call too, but ends it early.
+            if (reason == Reason.UNKNOWN_OUTCOME && millis() - beganMillis > timeoutMillis() * 9 / 10) {
+                survey.stalled().add(name);
+            }
+            switch (reason) {
                 case NOT_HANDLED -> survey.refusals().put(name, "runs without the autopilot");
                 case REFUSED ->
                     survey.refusals()

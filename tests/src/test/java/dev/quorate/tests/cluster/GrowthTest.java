@@ -18,6 +18,10 @@ import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.harness.FileTrees;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -192,6 +196,29 @@ class GrowthTest extends AutopilotInstances {
         assertThatThrownBy(rival::get).hasMessageContaining("there is data at default too");
 
         assertContinues(start("default").get(), "default");
+    }
+
+    /** A paused process accepts connections. It may hold a store, which serves again when it resumes. */
+    @Test
+    void waitsForAStalledSeedEvenIfItKeepsItsNameAndPeerUrl() throws Exception {
+        seeds = List.of("default", "b");
+        fill("default", "&initial-advertise-peer-urls=" + url("default"));
+        Future<EmbeddedMember> holder;
+        try (ServerSocket stalled =
+                new ServerSocket(URI.create(url("b")).getPort(), 8, InetAddress.getLoopbackAddress())) {
+            stalled.setSoTimeout(60_000);
+            holder = start("default");
+            for (int calls = 0; calls < 4; calls++) { // two of them outlast the time for which it listens
+                try (Socket call = stalled.accept()) {
+                    call.setSoTimeout(60_000);
+                    call.getInputStream().readAllBytes();
+                }
+                assertThat(record("default")).doesNotExist();
+            }
+            awaitLog("b does not answer");
+        }
+
+        assertContinues(holder.get(), "default");
     }
 
     @Test

@@ -4,8 +4,10 @@ package dev.quorate.server.autopilot.state;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.timeline.Lineage;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
@@ -14,10 +16,20 @@ import org.apiguardian.api.API;
  *
  * @param refusals the seeds that run with other settings, each with an explanation for people
  * @param silences the seeds that have not answered, each with an explanation for people
+ * @param stalled those of the silent seeds that have accepted the call, and have let it time out
  */
 @API(status = API.Status.INTERNAL)
 public record Survey(
-        SortedMap<String, Report> answers, SortedMap<String, String> refusals, SortedMap<String, String> silences) {
+        SortedMap<String, Report> answers,
+        SortedMap<String, String> refusals,
+        SortedMap<String, String> silences,
+        Set<String> stalled) {
+    /** Creates a survey in which no seed is stalled. */
+    public Survey(
+            SortedMap<String, Report> answers, SortedMap<String, String> refusals, SortedMap<String, String> silences) {
+        this(answers, refusals, silences, new TreeSet<>());
+    }
+
     public Stream<Instance> instances() {
         return answers.values().stream().map(Report::instance);
     }
