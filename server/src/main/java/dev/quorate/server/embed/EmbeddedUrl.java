@@ -29,12 +29,25 @@ record EmbeddedUrl(@Nullable Path directory, Map<String, String> parameters) {
         if (parameters.containsKey("data-dir")) {
             throw new IllegalArgumentException("the data directory is the path of the URL, as in file:data");
         } else if (url.startsWith("file:")) {
+            requireNoSetting(parts[0]);
             return new EmbeddedUrl(Path.of(path(parts[0], File.separatorChar == '\\')), parameters);
         } else if (!parts[0].isEmpty()) {
             throw new IllegalArgumentException(
                     "mem: has no name or path, because each one is a new store; parameters follow a \"?\"");
         }
         return new EmbeddedUrl(null, parameters);
+    }
+
+    /** A setting that became part of the path would silently open another, empty store. */
+    private static void requireNoSetting(String path) {
+        for (String part : path.split("(?=[&;])", -1)) {
+            String name = part.replaceFirst("(?s)^[&;]([^=]+)=.*", "$1");
+            if (!name.equals(part) && (TextSettings.isSetting(name) || name.equals("config-file"))) {
+                throw new IllegalArgumentException("the path of the URL contains the setting " + name
+                        + "; write file:DIRECTORY?name=value&name=value. In the name of a directory, write \"&\" as"
+                        + " %26 and \";\" as %3B");
+            }
+        }
     }
 
     /**

@@ -56,6 +56,8 @@ class QuorateUrlTest {
             mem:?storage=h2                            | use file:
             file:                                      | needs a directory
             file:~/data                                | does not expand
+            file:target/a&name=secret                  | contains the setting name
+            file:target/a;autopilot=true;name=secret   | contains the setting autopilot
             file:a?data-dir=b                          | is the path of the URL
             """)
     void explainsAWrongUrlWithoutItsSecrets(String url, String explanation) {
