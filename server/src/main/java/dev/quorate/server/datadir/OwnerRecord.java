@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * descriptor of the file, as a backup job does. The record outlasts that.
  *
  * <pre>
- * LOCKFILE.owner-PID-START-DIRECTORY.tmp   a hard link to the empty lock file; etcd ignores files of this suffix
+ * LOCKFILE.owner-PID-START-DIRECTORY   a hard link to the empty lock file
  * </pre>
  *
  * <p>The name is the whole record, so it takes no block and cannot be torn. {@code START} tells processes with one ID
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OwnerRecord implements Closeable {
     private static final Path PROC = Path.of("/proc");
-    private static final String NAME = "\\.owner-(\\d{1,18})-([0-9a-f]+)-[-0-9a-f]+\\.tmp";
+    private static final String NAME = "\\.owner-(\\d{1,18})-([0-9a-f]+)-[-0-9a-f]+(\\.tmp)?";
     private static final int START_FIELD = 19; // of /proc/PID/stat, counted from the state
 
     private final Path file;
@@ -103,8 +103,10 @@ final class OwnerRecord implements Closeable {
         Path folder = lock.resolveSibling("");
         String directory = Long.toHexString((Long) Files.getAttribute(folder, "unix:dev")) + "-"
                 + Long.toHexString((Long) Files.getAttribute(folder, "unix:ino"));
+        // etcd ignores this suffix in the WAL's directory. Elsewhere it would only attract cleanup jobs.
+        String suffix = lock.toString().endsWith(".tmp") ? ".tmp" : "";
         return lock.resolveSibling(
-                lock.getFileName() + ".owner-" + pid + "-" + startOf(pid, proc) + "-" + directory + ".tmp");
+                lock.getFileName() + ".owner-" + pid + "-" + startOf(pid, proc) + "-" + directory + suffix);
     }
 
     /** Returns the ID of the process in a record; empty if the record is stale. */

@@ -89,6 +89,15 @@ class OwnerRecordTest {
     }
 
     @Test
+    void looksTemporaryOnlyBesideTheWal() throws IOException {
+        Path proc = Path.of("/proc");
+        assertThat(OwnerRecord.pathOf(lock, 1, proc).toString()).doesNotEndWith(".tmp");
+        assertThat(OwnerRecord.pathOf(lock.resolveSibling(DataDir.LOG_LOCK), 1, proc)
+                        .toString())
+                .endsWith(".tmp");
+    }
+
+    @Test
     void takesNoSpaceAndKeepsForeignFiles() throws IOException {
         List<Path> foreign = List.of(
                 Files.createFile(lock.resolveSibling("LOCK.owner-1.tmp")),
