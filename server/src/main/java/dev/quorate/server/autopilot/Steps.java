@@ -16,6 +16,7 @@ import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.autopilot.state.Repair.Step;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.PeerConfig;
 import dev.quorate.server.feature.Actions;
@@ -42,7 +43,8 @@ import org.slf4j.Logger;
  *
  * <ul>
  *   <li>Giving up an id writes only the record. The data stays in place.
- *   <li>{@link #join} and {@link #enterFounding} move the old data aside by one rename, together with its record.
+ *   <li>{@link #join} and {@link #enterFounding} move the old data aside by one rename, together with its record. They
+ *       delete it only if its log {@linkplain SurvivorLog#isUnused is unused}.
  *   <li>{@link #beginExport} may swap a copy with the data in place, and keeps both.
  *   <li>{@link #force} and {@link #grow} replace the WAL by one with all entries that the store has not made durable.
  *   <li>{@link #restartLog} replaces the WAL only after {@link RepairSteps} has made all of it durable in the store.
@@ -75,7 +77,9 @@ final class Steps {
         Bytes record = store.read();
         Instance stored = record == null ? null : decode(null, record);
         boolean flag = config.cluster().forceNew();
-        boolean usable = store.holdsData() && (stored == null || stored.repair().equals(Repair.NONE));
+        boolean usable = store.holdsData()
+                && (stored == null || stored.repair().equals(Repair.NONE))
+                && (flag || !holdsUnusedLog(stored));
         if (usable) { // a record that knows of no data is outdated: the member has since run without the autopilot
             self.setStored(stored != null && stored.hasData() ? stored : null);
             self.setForcing(flag && (stored == null || !stored.forceSeen()));
@@ -106,6 +110,18 @@ final class Steps {
         } else if (!flag && self.stored() != null && self.now().forceSeen()) {
             self.write(self.now());
         }
+    }
+
+    /**
+     * Returns whether a start without the autopilot has left only its bootstrap entries. Such an instance counts as
+     * empty: as a member, it would bootstrap a cluster without asking whether a seed has data.
+     */
+    private boolean holdsUnusedLog(@Nullable Instance record) {
+        boolean isEmpty = record == null
+                || (record.stage() == Stage.EMPTY && record.repair().equals(Repair.NONE));
+        SurvivorLog log =
+                isEmpty && config.cluster().initialState() == ClusterConfig.State.NEW ? store.readLog() : null;
+        return log != null && !MemberIds.isRandom(log.memberId()) && log.isUnused();
     }
 
     private Instance decode(@Nullable String place, Bytes record) {
@@ -272,6 +288,15 @@ final class Steps {
             return;
         }
         Instance own = self.now();
+        if (holdsUnusedLog(own)) {
+            Set<String> earlier = Set.copyOf(store.readAside().keySet());
+            store.setAside(own.id(), false);
+            store.readAside().keySet().stream()
+                    .filter(place -> !earlier.contains(place))
+                    .forEach(store::deleteAside);
+            LOG.info("deleted the log of an earlier start without the autopilot, which had no votes and no writes");
+            return;
+        }
         if (logEnd != null && own.stage() == Stage.REJOINING) {
             self.write(own.with(own.lineage().endingAt(logEnd))); // OldDataDecision compares this end with the fork
         }

@@ -172,6 +172,17 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
                         || (row != null && row.name().equals(MemberConfig.DEFAULTS.name())));
     }
 
+    /**
+     * Returns whether this member was to bootstrap a cluster with others, but has never seen an election. It has then
+     * neither voted nor acknowledged a write.
+     */
+    public boolean isUnused() {
+        return clusterId != MemberIds.ofCluster(List.of(memberId))
+                && log.snapshot().index() == 0
+                && term() <= 1
+                && log.entries().stream().allMatch(entry -> entry.type() == EntryType.CONF_CHANGE);
+    }
+
     /** Returns whether this member is removed up to an entry. Its id can then never vote again. */
     public boolean isRemoved(long index) {
         return rows.isRemoved(memberId)

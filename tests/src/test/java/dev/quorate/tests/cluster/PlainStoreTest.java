@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,7 @@ class PlainStoreTest {
 
         assertThat(early.failure().toCompletableFuture().join())
                 .isInstanceOf(BootException.class)
-                .hasMessageContainingAll("b in data dir", "a at " + urls.get("a"), "move this", "autopilot=true");
+                .hasMessageContainingAll("b in data dir", "a at " + urls.get("a"), "autopilot=true");
         assertThatThrownBy(() -> start(builder("c")))
                 .isInstanceOf(BootException.class)
                 .hasMessageContainingAll("c in data dir", "a at " + urls.get("a"), "autopilot=true");
@@ -173,6 +174,43 @@ class PlainStoreTest {
             growing.interrupt();
             growing.join();
         }
+    }
+
+    @Test
+    void instancesThatHaveOnlyWaitedWithoutTheAutopilotJoinThePlainStoreWithIt() {
+        runAlone("a");
+        launch("b").close();
+        launch("c").close();
+
+        List<CompletableFuture<EmbeddedMember>> starts = Stream.of("b", "c", "a")
+                .map(name -> builder(name).settings(Map.of("autopilot", "true")))
+                .map(builder -> CompletableFuture.supplyAsync(() -> start(builder), task -> new Thread(task).start()))
+                .toList();
+
+        for (CompletableFuture<EmbeddedMember> start : starts) {
+            assertThat(start.join().client().get("owner").map(Entry::text)).contains("a");
+        }
+    }
+
+    @Test
+    void aCopyOfAnotherMemberIsRefusedButARenamedOrMovedMemberStarts() throws IOException {
+        List<EmbeddedMember> first = Stream.of("a", "b", "c").map(this::launch).toList();
+        first.forEach(member -> member.ready().join());
+        first.forEach(EmbeddedMember::close);
+        Files.move(work.resolve("b"), work.resolve("own"));
+        Files.move(work.resolve("a"), work.resolve("b"));
+
+        assertThatThrownBy(() -> launch("b"))
+                .isInstanceOf(BootException.class)
+                .hasMessageContainingAll("belongs to member a at " + urls.get("a"), "own data dir");
+
+        Files.move(work.resolve("b"), work.resolve("renamed"));
+        Files.move(work.resolve("own"), work.resolve("b"));
+        urls.put("renamed", urls.remove("a"));
+        EmbeddedMember renamed = launch("renamed");
+        CompletableFuture.allOf(renamed.ready(), launch("b").ready()).join();
+        urls.put("c", url());
+        assertThat(launch("c").failure().toCompletableFuture()).isNotDone();
     }
 
     private static List<String> otherStores(EmbeddedMember member) {

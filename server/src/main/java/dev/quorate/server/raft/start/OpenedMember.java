@@ -78,6 +78,9 @@ final class OpenedMember implements StartupSequence.Opened {
         });
         host.restored(member);
         machine.checkPeersReachable(stored, member);
+        if (machine.remote().isEmbedded()) {
+            StoreGuard.refuseIfMisplaced(stored);
+        }
         TimelineExchange exchange = parts.own(new TimelineExchange(
                 timeline,
                 new Cluster(member, node),

@@ -27,6 +27,7 @@ import dev.quorate.server.raft.start.StoreClaim.Verdict;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.StartWaits;
 import java.security.SecureRandom;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -129,8 +130,39 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
     static void refuseIfPlain(MemberConfig config, dev.quorate.api.model.Member peer, RemoteMembers.Found found) {
         String name = peer.name() + " at " + String.join(",", peer.peerUrls());
         if (StoreClaim.of(name, found.clusterId(), found.members()).kind() == Kind.PLAIN) {
-            throw refusal(config, Kind.EMPTY, name, /* hasWritten= */ false);
+            throw refusal(config, Kind.EMPTY, name);
         }
+    }
+
+    /**
+     * Refuses the data of one listed member under the settings of another one. It would vote with the id of the first,
+     * but without its later votes and writes. The autopilot has its own check.
+     */
+    static void refuseIfMisplaced(StoredMember stored) {
+        MemberConfig config = stored.config();
+        WalContent log = stored.content();
+        if (log == null
+                || config.cluster().autopilot().enabled()
+                || config.cluster().forceNew()
+                || config.seeds().members().size() < 2) {
+            return;
+        }
+        Map<Long, List<String>> members = stored.survivorLog(log).peerUrls();
+        List<String> owner = members.getOrDefault(log.memberId(), List.of());
+        List<String> own = config.peers().advertiseUrls();
+        if (!Collections.disjoint(owner, own)
+                || members.values().stream().allMatch(other -> Collections.disjoint(other, own))) {
+            return;
+        }
+        config.seeds().members().forEach((name, listed) -> {
+            if (!name.equals(config.name()) && !Collections.disjoint(listed, owner)) {
+                throw new BootException("data dir " + config.storage().dataDir() + " belongs to member " + name + " at "
+                        + String.join(",", owner) + ", but this instance has the settings of member " + config.name()
+                        + ". Start " + config.name() + " on its own data dir. If that is lost, replace the member with"
+                        + " \"member remove\" and \"member add\", and start it on an empty data dir with"
+                        + " initial-cluster-state=existing");
+            }
+        });
     }
 
     /**
@@ -254,7 +286,7 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
 
     private void act(Verdict verdict, StoreClaim other) {
         if (verdict == Verdict.YIELD) {
-            BootException refusal = refusal(config, check.own().kind(), other.name(), /* hasWritten= */ true);
+            BootException refusal = refusal(config, check.own().kind(), other.name());
             if (cleared.completeExceptionally(refusal)) {
                 later(0, () -> environment.faults().fail(refusal));
             }
@@ -264,14 +296,12 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
         }
     }
 
-    /** @param hasWritten whether a member without data has already written its first log entries */
-    private static BootException refusal(MemberConfig config, Kind own, String other, boolean hasWritten) {
+    private static BootException refusal(MemberConfig config, Kind own, String other) {
         String self = config.name() + " in data dir " + config.storage().dataDir();
         if (own == Kind.EMPTY) {
             return new BootException(self + " would bootstrap a second store beside " + other + ", which holds a store"
-                    + " that has run alone. To grow that store into the cluster, stop all instances, "
-                    + (hasWritten ? "move this data dir away, " : "")
-                    + "and start all with autopilot=true");
+                    + " that has run alone. To grow that store into the cluster, stop all instances,"
+                    + " and start all with autopilot=true");
         }
         return new BootException(self + " holds a store that has run alone, but " + other + " holds another store, and"
                 + " stores cannot be merged. To grow this store into the cluster, stop all instances, move the data"
