@@ -20,7 +20,10 @@ final class Application implements AutoCloseable {
     /** A write under the lock, with the fencing token of its holder. */
     record Write(String key, long revision, long token) {}
 
+    private static final int LAST_LINES = 60;
+
     private final String name;
+    private final Path log;
     private final Process process;
     private final Thread reader = new Thread(this::read, "application-output");
     private final Queue<Write> acknowledged = new ConcurrentLinkedQueue<>();
@@ -30,6 +33,7 @@ final class Application implements AutoCloseable {
     /** Starts it. The launcher is the command up to the class path, and the folder gets the log. */
     Application(List<String> launcher, String url, String name, Path folder) throws IOException {
         this.name = name;
+        this.log = folder.resolve(name + ".log");
         List<String> command = new ArrayList<>(launcher);
         command.addAll(List.of(
                 "-Djava.io.tmpdir=" + Files.createDirectories(folder.resolve("tmp")),
@@ -38,9 +42,7 @@ final class Application implements AutoCloseable {
                 CarelessProgram.class.getName(),
                 url,
                 name));
-        process = new ProcessBuilder(command)
-                .redirectError(folder.resolve(name + ".log").toFile())
-                .start();
+        process = new ProcessBuilder(command).redirectError(log.toFile()).start();
         reader.start();
     }
 
@@ -106,6 +108,27 @@ final class Application implements AutoCloseable {
         process.getOutputStream().close();
         Conditions.await("the exit of " + name, () -> !process.isAlive() && !reader.isAlive());
         assertThat(process.exitValue()).as("exit code of " + name).isZero();
+    }
+
+    /** Prints the threads of the process, if it still runs, and the end of its log. */
+    void printState() {
+        try {
+            if (process.isAlive()) {
+                String jcmd =
+                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+                Process dump = Conditions.killedAfterLimit(
+                        new ProcessBuilder(jcmd, Long.toString(process.pid()), "Thread.print")
+                                .redirectErrorStream(true)
+                                .start());
+                System.out.println("threads of " + name + ": "
+                        + new String(dump.getInputStream().readAllBytes(), UTF_8));
+            }
+            List<String> lines = Files.readAllLines(log);
+            lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size())
+                    .forEach(line -> System.out.println("log of " + name + ": " + line));
+        } catch (IOException e) {
+            System.out.println("cannot read the state of " + name + ": " + e);
+        }
     }
 
     @Override

@@ -148,6 +148,7 @@ class CarelessIT {
                 }
                 check(open("last"));
             } catch (AssertionError | RuntimeException | IOException | InterruptedException e) {
+                applications.forEach(Application::printState);
                 throw new AssertionError(
                         "seed " + TestSeed.VALUE + ", " + store + ", " + collector + ", " + step + " of " + faults
                                 + ", logs in " + folder + ": " + e.getMessage(),
