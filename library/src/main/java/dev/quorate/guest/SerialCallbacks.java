@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.guest;
 
+import dev.quorate.recipe.WorkLog;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -69,8 +70,11 @@ final class SerialCallbacks implements Executor {
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
-                System.getLogger(GuestServices.class.getName())
-                        .log(System.Logger.Level.ERROR, "a callback has thrown an exception", e);
+                WorkLog.print(
+                        GuestServices.class.getName(),
+                        System.Logger.Level.ERROR,
+                        "a callback has thrown an exception",
+                        e);
                 onFailure.accept(e);
                 if (e instanceof Error error) {
                     executor.execute(() -> {

@@ -3,6 +3,8 @@ package dev.quorate.recipe;
 
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.text.FailureText;
+import java.util.List;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,16 @@ public final class FullHeap {
     private static volatile byte @Nullable [] probe;
 
     private FullHeap() {}
+
+    /** Initializes the classes that handle a failure. One whose initialization lacks memory would stay unusable. */
+    static void prepare() {
+        EtcdException failure = failure();
+        var unused = List.of(
+                FailureText.of(failure),
+                failure.isOutcomeUnknown(),
+                Transients.ofRecipe(failure),
+                System.Logger.Level.ERROR);
+    }
 
     /** Returns whether a failure or one of its causes is a lack of memory, and notes it if so. */
     public static boolean note(@Nullable Throwable failure) {

@@ -59,6 +59,7 @@ final class SystemScheduler implements Scheduler {
 
     @Override
     public synchronized void afterFullHeap(Runnable recovery) {
+        FullHeap.prepare();
         startThread();
         recoveries.add(recovery);
     }

@@ -72,7 +72,7 @@ public final class WorkLog {
     static void logIfError(Throwable failure) {
         FullHeap.note(failure);
         if (EtcdException.causeOf(failure) instanceof Error error) {
-            System.getLogger(LOGGER).log(Level.ERROR, "a callback of the client has failed: " + describe(error), error);
+            print(LOGGER, Level.ERROR, "a callback of the client has failed: " + describe(error), error);
         }
     }
 
@@ -122,7 +122,19 @@ public final class WorkLog {
 
     private void log(Level level, String predicate, @Nullable Throwable thrown) {
         if (work != null) {
-            System.getLogger(LOGGER).log(level, oneLine(work.get() + " " + predicate), thrown);
+            print(LOGGER, level, oneLine(work.get() + " " + predicate), thrown);
+        }
+    }
+
+    /**
+     * Logs a message, or prints it if the application's logging is broken, which must not end the caller's work. A full
+     * heap breaks it for good if it interrupts the initialization of one of its classes.
+     */
+    public static void print(String logger, Level level, String message, @Nullable Throwable thrown) {
+        try {
+            System.getLogger(logger).log(level, message, thrown);
+        } catch (RuntimeException | LinkageError e) {
+            System.err.println("Quorate: " + level + " " + message + " (logging has failed: " + describe(e) + ")");
         }
     }
 }

@@ -7,6 +7,7 @@ import dev.quorate.api.waiting.Conditions;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,24 @@ class FullHeapTest {
         var unused = scheduler.schedule(() -> failOnceAndAdd("task"), 0);
         Conditions.await("the recovery", () -> events.size() == 2);
         assertThat(events).containsExactly("task", "recovery");
+    }
+
+    @Test
+    void timerOutlivesLoggingThatAFullHeapHasBroken() {
+        Logger logger = Logger.getLogger("dev.quorate.Quorate");
+        logger.setFilter(message -> {
+            throw new NoClassDefFoundError("Could not initialize class java.util.logging.LogRecord");
+        });
+        try {
+            scheduler.afterFullHeap(() -> {
+                new WorkLog(scheduler, () -> "the client").warn("resumes its work");
+                var unused = scheduler.schedule(() -> events.add("task"), 0);
+            });
+            FullHeap.note(new OutOfMemoryError());
+            Conditions.await("the task after the warning", () -> !events.isEmpty());
+        } finally {
+            logger.setFilter(null);
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.quorate.client.grpc;
 
 import dev.quorate.api.text.FailureText;
 import dev.quorate.recipe.FullHeap;
+import dev.quorate.recipe.WorkLog;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
 import java.util.concurrent.ThreadFactory;
@@ -40,8 +41,11 @@ final class LastingEventLoop extends SingleThreadIoEventLoop {
     private static void report(Throwable failure) {
         try {
             if (!FullHeap.note(failure)) {
-                System.getLogger(GrpcThreads.class.getName())
-                        .log(System.Logger.Level.ERROR, "the event loop restarts: " + FailureText.of(failure), failure);
+                WorkLog.print(
+                        GrpcThreads.class.getName(),
+                        System.Logger.Level.ERROR,
+                        "the event loop restarts: " + FailureText.of(failure),
+                        failure);
             }
         } catch (OutOfMemoryError e) {
             FullHeap.note(e);

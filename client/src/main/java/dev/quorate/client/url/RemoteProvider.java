@@ -5,6 +5,7 @@ import dev.quorate.client.RemoteServices;
 import dev.quorate.client.RemoteSettings;
 import dev.quorate.client.grpc.GrpcSettings;
 import dev.quorate.client.grpc.GrpcThreads;
+import dev.quorate.recipe.WorkLog;
 import dev.quorate.spi.Store;
 import dev.quorate.spi.StoreOptions;
 import dev.quorate.spi.StoreProvider;
@@ -50,8 +51,9 @@ public final class RemoteProvider implements StoreProvider {
         RemoteSettings settings = RemoteSettings.defaults()
                 .withTimeLimit(options.timeLimit())
                 .withCredentials(new RemoteSettings.Credentials(options.user(), "", "", () -> password(options)))
-                .withWarnings(warning -> log.log(System.Logger.Level.WARNING, warning))
+                .withWarnings(warning -> WorkLog.print(log.getName(), System.Logger.Level.WARNING, warning, null))
                 .withScheduler(options.scheduler());
+        EarlyClasses.initialize();
         GrpcThreads threads = new GrpcThreads();
         RemoteServices services;
         try {
