@@ -37,7 +37,7 @@ final class Committer extends Thread {
             while (awaitChange()) {
                 engine.flush();
             }
-        } catch (StorageException | IllegalStateException e) {
+        } catch (StorageException | IllegalStateException | OutOfMemoryError e) {
             return; // the engine reports the failure to the next write
         }
     }

@@ -24,12 +24,13 @@ import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
 import org.h2.store.fs.FilePath;
+import org.jspecify.annotations.Nullable;
 
 /** The engine {@code h2}: MVStore on one file. */
 @API(status = API.Status.EXPERIMENTAL)
 public final class H2EngineProvider implements StorageEngineProvider {
     static final String FILE = "quorate.mv.db";
-    private static final String SCHEMES = AtomicFilePath.SCHEME + ":" + SteadyFilePath.SCHEME + ":";
+    static final String SCHEMES = AtomicFilePath.SCHEME + ":" + SteadyFilePath.SCHEME + ":";
 
     static {
         // If assertions are enabled, H2 2.4.240 fails an assertion of its own when a file is compacted: it mistakes a
@@ -104,13 +105,20 @@ public final class H2EngineProvider implements StorageEngineProvider {
             store.setVersionsToKeep(0);
             return new MvStoreEngine(store, file, buckets, limits.unsavedBytesMax());
         } catch (MVStoreException | IllegalArgumentException | OverlappingFileLockException e) {
-            if (store != null) {
-                store.closeImmediately();
-            } else {
-                chunks.discard();
-            }
+            discard(store, chunks);
             RuntimeException cause = chunks.causeOf(e);
             throw new StorageException("cannot open the store " + file + ": " + reason(cause), cause);
+        } catch (Error e) { // an open file would keep its lock from the next start
+            discard(store, chunks);
+            throw e;
+        }
+    }
+
+    private static void discard(@Nullable MVStore store, ChunkFile chunks) {
+        if (store != null) {
+            store.closeImmediately();
+        } else {
+            chunks.discard();
         }
     }
 

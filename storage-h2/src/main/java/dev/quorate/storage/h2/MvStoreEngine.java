@@ -256,21 +256,27 @@ final class MvStoreEngine implements StorageEngine {
                 return mark;
             } catch (MVStoreException e) {
                 throw failed("cannot commit", e);
+            } catch (Error e) {
+                failure = e;
+                throw e;
             }
         }
     }
 
     @Override
     public synchronized void flush() {
-        long reached = commit();
         try {
+            long reached = commit();
             store.sync();
+            durableMark = reached;
+            unsyncedBytes = 0;
+            limitCommits();
         } catch (MVStoreException e) {
             throw failed("cannot sync", e);
+        } catch (Error e) { // another sync would overwrite the journal that a half-written file needs
+            failure = e;
+            throw e;
         }
-        durableMark = reached;
-        unsyncedBytes = 0;
-        limitCommits();
     }
 
     @Override
@@ -444,6 +450,9 @@ final class MvStoreEngine implements StorageEngine {
                 step.run();
             } catch (MVStoreException e) {
                 throw failed("cannot compact", e);
+            } catch (Error e) {
+                failure = e;
+                throw e;
             }
         }
         flush();
