@@ -47,17 +47,12 @@ final class NativeGate {
         return closing.get() != 0;
     }
 
-    /**
-     * Refuses new entries and waits until all threads have left. Returns false if the store is already being closed.
-     */
-    boolean close() {
-        if (!closing.compareAndSet(0, 1)) {
-            return false;
-        }
+    /** Refuses new entries and waits until all threads have left. */
+    void close() {
+        closing.set(1);
         while (sum() != 0) {
             LockSupport.parkNanos(100_000);
         }
-        return true;
     }
 
     private int sum() {
