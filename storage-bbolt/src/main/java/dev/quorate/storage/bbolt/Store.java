@@ -47,12 +47,13 @@ final class Store implements PageSource, AutoCloseable {
     private final List<Bytes> names; // of buckets by number; empty if there is no bucket with the number
     private final PageCache cache;
     private final Deque<Version> versions = new ArrayDeque<>(); // oldest first; the last one is current
-    private final CompletableFuture<FreePages> freePages;
+    private final CompletableFuture<@Nullable FreePages> freePages = new CompletableFuture<>(); // null after a failure
     private final int pageBytes;
     private final long openedTransaction;
     private volatile Path path; // for messages
     private long fileBytes;
     private Bytes stamp = Bytes.EMPTY;
+    private volatile @Nullable Throwable walkFailure;
     private volatile long freeBytes;
     private volatile boolean closed;
 
@@ -76,15 +77,22 @@ final class Store implements PageSource, AutoCloseable {
         FreePages found = atOnce ? findFreePages(meta) : null;
         Version first = Version.load(this, meta, 0);
         versions.add(Version.load(this, meta, storedMark(first)));
-        freePages = found != null
-                ? CompletableFuture.completedFuture(found)
-                : CompletableFuture.supplyAsync(() -> findFreePages(meta), Store::startWalk);
+        if (found != null) {
+            freePages.complete(found);
+        } else {
+            Thread thread = new Thread(() -> walk(meta), "quorate-bbolt-walk");
+            thread.setDaemon(true);
+            thread.start();
+        }
     }
 
-    private static void startWalk(Runnable walk) {
-        Thread thread = new Thread(walk, "quorate-bbolt-walk");
-        thread.setDaemon(true);
-        thread.start();
+    private void walk(Meta meta) {
+        try {
+            freePages.complete(findFreePages(meta));
+        } catch (RuntimeException | Error e) {
+            walkFailure = e;
+            freePages.complete(null); // completeExceptionally needs heap, which may be lacking
+        }
     }
 
     private FreePages findFreePages(Meta meta) {
@@ -99,11 +107,11 @@ final class Store implements PageSource, AutoCloseable {
      * @throws StorageException if the file cannot be read, or is damaged
      */
     FreePages awaitFreePages() {
-        try {
-            return freePages.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof StorageException cause ? cause : e;
+        FreePages found = freePages.join();
+        if (found == null) {
+            throw walkFailure instanceof StorageException cause ? cause : new CompletionException(walkFailure);
         }
+        return found;
     }
 
     /** Access to the file before its page size is known. */
@@ -150,10 +158,12 @@ final class Store implements PageSource, AutoCloseable {
             throw closed(file, new StorageException("cannot open the store " + path + ": " + FailureText.of(e), e));
         } catch (RuntimeException e) {
             throw closed(file, e);
+        } catch (Error e) { // an open file would keep its lock from the next start
+            throw closed(file, e);
         }
     }
 
-    private static RuntimeException closed(@Nullable BlockFile file, RuntimeException cause) {
+    private static <T extends Throwable> T closed(@Nullable BlockFile file, T cause) {
         try {
             if (file != null) {
                 file.close();
