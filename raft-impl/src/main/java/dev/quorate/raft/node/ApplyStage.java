@@ -164,14 +164,11 @@ final class ApplyStage {
         if (work == null || failed) {
             return;
         }
-        Object done;
         try {
-            done = work.run(stateMachine);
+            onDone.accept(work.run(stateMachine));
         } catch (RuntimeException | Error e) {
             failed = true;
             onFailure.accept(e);
-            return;
         }
-        onDone.accept(done);
     }
 }

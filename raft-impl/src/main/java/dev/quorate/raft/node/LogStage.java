@@ -50,7 +50,7 @@ final class LogStage {
     private boolean urgent; // the queued work must be written without waiting for more
     private @Nullable SnapshotMark pendingSnapshot;
     private @Nullable Snapshot received;
-    private boolean failed;
+    private volatile boolean failed;
     private volatile long keptIndex = Long.MAX_VALUE; // followers need the entries from this one on
     private volatile long snapshotIndex; // the last local snapshot
     private long releasedIndex;
@@ -96,19 +96,24 @@ final class LogStage {
     void append(Message work, boolean sync) {
         boolean wakeNow;
         synchronized (this) {
-            if (work.snapshot() != null) {
-                received = work.snapshot();
-                entries.clear(); // the snapshot replaces them
+            try {
+                if (work.snapshot() != null) {
+                    received = work.snapshot();
+                    entries.clear(); // the snapshot replaces them
+                }
+                add(work.entries());
+                responses.addAll(work.responses());
+                if (work.term() != 0) {
+                    state = new HardState(work.term(), work.vote(), work.commit());
+                }
+                boolean durable = commitsChange(work.entries()) || sync;
+                wakeNow = durable || hasUrgentResponse(work.responses());
+                mustSync |= durable;
+                urgent |= wakeNow;
+            } catch (RuntimeException | Error e) { // the queue may hold responses without the state that they promise
+                failed = true;
+                throw e;
             }
-            add(work.entries());
-            responses.addAll(work.responses());
-            if (work.term() != 0) {
-                state = new HardState(work.term(), work.vote(), work.commit());
-            }
-            boolean durable = commitsChange(work.entries()) || sync;
-            wakeNow = durable || hasUrgentResponse(work.responses());
-            mustSync |= durable;
-            urgent |= wakeNow;
         }
         if (wakeNow) {
             worker.wake();
@@ -169,6 +174,15 @@ final class LogStage {
     }
 
     private void work() {
+        try {
+            writeQueued();
+        } catch (RuntimeException | Error e) { // a later write would leave a gap in the log
+            failed = true;
+            listener.failed(e);
+        }
+    }
+
+    private void writeQueued() {
         List<Entry> batch;
         List<Message> batchResponses;
         HardState hardState;
@@ -192,13 +206,7 @@ final class LogStage {
         if (failed) {
             return;
         }
-        try {
-            write(receivedSnapshot, sync ? batch : null, hardState, ownSnapshot);
-        } catch (RuntimeException | Error e) {
-            failed = true;
-            listener.failed(e);
-            return;
-        }
+        write(receivedSnapshot, sync ? batch : null, hardState, ownSnapshot);
         deliver(receivedSnapshot, batch, batchResponses);
         listener.writeCompleted();
     }
