@@ -26,6 +26,7 @@ final class Lane {
     private final Connector connector;
     private final int timeoutMillis;
     private final Deque<Call<?>> queue = new ArrayDeque<>();
+    private final List<Call<?>> unanswered = new ArrayList<>(); // also those that a lack of heap made a thread drop
     private @Nullable Worker worker;
     private int threads;
     private boolean closed;
@@ -61,6 +62,8 @@ final class Lane {
             return CompletableFuture.failedFuture(closedFailure());
         }
         Call<T> call = new Call<>(work);
+        unanswered.removeIf(earlier -> earlier.result.isDone());
+        unanswered.add(call);
         queue.add(call);
         wake();
         return call.result;
@@ -88,16 +91,17 @@ final class Lane {
     void tick() {
         List<Call<?>> overdue = new ArrayList<>();
         synchronized (this) {
+            unanswered.removeIf(call -> call.result.isDone());
             if (worker != null && worker.delivers) {
                 return;
             }
-            for (Call<?> call : queue) {
-                if (++call.ticks > TICKS_MAX) {
+            Call<?> running = worker == null ? null : worker.running;
+            for (Call<?> call : unanswered) {
+                if (!call.equals(running) && ++call.ticks > TICKS_MAX) {
                     overdue.add(call);
                 }
             }
             queue.removeAll(overdue);
-            Call<?> running = worker == null ? null : worker.running;
             if (running != null && ++running.ticks > TICKS_MAX) {
                 dismiss(overdue);
             }
@@ -165,7 +169,14 @@ final class Lane {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } finally {
+                end();
+            }
+        }
+
+        private void end() {
+            try {
                 disconnect();
+            } finally {
                 synchronized (Lane.this) {
                     worker = isCurrent() ? null : worker;
                     threads--;

@@ -59,7 +59,15 @@ final class PostgresLog implements SharedLog {
         chores = new Lane("chores", primaries, timeoutMillis);
         listener = new Lane("listen", primaries, timeoutMillis);
         int tick = timeoutMillis / Lane.TICKS_PER_TIMEOUT;
-        timer.scheduleWithFixedDelay(() -> lanes().forEach(Lane::tick), tick, tick, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(this::tick, tick, tick, TimeUnit.MILLISECONDS);
+    }
+
+    private void tick() {
+        try {
+            lanes().forEach(Lane::tick);
+        } catch (OutOfMemoryError ignored) {
+            // The next tick makes up for this one. The timer would never repeat a task that has thrown.
+        }
     }
 
     private List<Lane> lanes() {
