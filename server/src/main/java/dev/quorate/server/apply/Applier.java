@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,7 @@ public final class Applier implements StateMachine {
     private final Object installLock = new Object(); // acquired before the monitor of this object
     private final AtomicBoolean snapshotRequested = new AtomicBoolean();
     private volatile boolean installing; // set to true under installLock
+    private @Nullable Throwable failure; // of a change, which may have left the state in memory half-changed
     private long firstEntryTerm; // of the last empty entry in the batch; 0 if there is none
 
     /** An applied entry, and the revision of the keys after it. */
@@ -144,7 +146,9 @@ public final class Applier implements StateMachine {
     public List<Long> apply(List<Entry> entries) {
         int next = 0;
         while (next < entries.size()) {
-            next = applyBatch(entries, next);
+            int from = next;
+            next = change(() -> applyBatch(entries, from));
+            finishProposals();
             transfer.applied(entries.get(next - 1).index());
         }
         if (rejectedConfChanges.isEmpty()) {
@@ -155,50 +159,64 @@ public final class Applier implements StateMachine {
         return indexes;
     }
 
+    /** Runs a change of the state. After one has failed, none follows, so that nothing half-changed is stored. */
+    private synchronized <T> T change(Supplier<T> work) {
+        if (failure != null) {
+            throw new IllegalStateException("an earlier change of the store has failed", failure);
+        }
+        try {
+            return work.get();
+        } catch (RuntimeException | Error e) {
+            failure = e;
+            throw e;
+        }
+    }
+
     /** Applies the entries from a position on that fit into one write batch, and returns the position after them. */
     private int applyBatch(List<Entry> entries, int from) {
         int next = from;
-        synchronized (this) {
-            writer.begin(batch);
-            do {
-                Entry entry = entries.get(next++);
-                int size = batch.size();
-                int bytes = batch.sizeBytes();
-                apply(entry);
-                sums.add(entry.index(), batch, size, bytes);
-            } while (next < entries.size() && batch.sizeBytes() < BATCH_BYTES_MAX);
-            Entry last = entries.get(next - 1);
-            batch.put(Buckets.META, Buckets.CONSISTENT_INDEX, Buckets.longBytes(last.index()));
-            if (last.term() != appliedTerm) {
-                appliedTerm = last.term();
-                batch.put(Buckets.META, Buckets.TERM, Buckets.longBytes(appliedTerm));
-            }
-            engine.write(batch, Math.max(markMin, last.index()));
-            batch.clear();
-            writer.publish();
-            applied = new Applied(last.index(), writer.view().revision());
-            memory.measure();
-            boolean downgraded = members.updateClusterVersion();
-            if (downgraded) {
-                snapshotRequested.set(true); // an older server reads the log from the last snapshot on
-            }
-            List<RevisionChanges> changes = writer.takeChanges();
-            if (!changes.isEmpty()) {
-                watchers.accept(changes);
-            }
-            if (firstEntryTerm != 0) {
-                // Before the applied index advances, so that a client cannot use a lease before the lessor is primary.
-                leaders.firstEntryApplied(firstEntryTerm);
-                firstEntryTerm = 0;
-            }
-            waits.advance(last.index());
+        writer.begin(batch);
+        do {
+            Entry entry = entries.get(next++);
+            int size = batch.size();
+            int bytes = batch.sizeBytes();
+            apply(entry);
+            sums.add(entry.index(), batch, size, bytes);
+        } while (next < entries.size() && batch.sizeBytes() < BATCH_BYTES_MAX);
+        Entry last = entries.get(next - 1);
+        batch.put(Buckets.META, Buckets.CONSISTENT_INDEX, Buckets.longBytes(last.index()));
+        if (last.term() != appliedTerm) {
+            appliedTerm = last.term();
+            batch.put(Buckets.META, Buckets.TERM, Buckets.longBytes(appliedTerm));
         }
+        engine.write(batch, Math.max(markMin, last.index()));
+        batch.clear();
+        writer.publish();
+        applied = new Applied(last.index(), writer.view().revision());
+        memory.measure();
+        boolean downgraded = members.updateClusterVersion();
+        if (downgraded) {
+            snapshotRequested.set(true); // an older server reads the log from the last snapshot on
+        }
+        List<RevisionChanges> changes = writer.takeChanges();
+        if (!changes.isEmpty()) {
+            watchers.accept(changes);
+        }
+        if (firstEntryTerm != 0) {
+            // Before the applied index advances, so that a client cannot use a lease before the lessor is primary.
+            leaders.firstEntryApplied(firstEntryTerm);
+            firstEntryTerm = 0;
+        }
+        waits.advance(last.index());
+        return next;
+    }
+
+    private void finishProposals() {
         for (Proposal<?> proposal : appliedProposals) {
             proposal.finish();
         }
         times.applied(appliedProposals);
         appliedProposals.clear();
-        return next;
     }
 
     @Override
@@ -262,7 +280,7 @@ public final class Applier implements StateMachine {
             if (installing) {
                 return false;
             }
-            synchronized (this) {
+            return change(() -> {
                 WriteBatch own = new WriteBatch();
                 change.accept(own);
                 if (own.size() > 0) {
@@ -270,7 +288,7 @@ public final class Applier implements StateMachine {
                 }
                 memory.measure();
                 return true;
-            }
+            });
         }
     }
 
@@ -334,12 +352,13 @@ public final class Applier implements StateMachine {
             installing = true;
         }
         try {
-            synchronized (this) {
+            change(() -> {
                 replacement.run();
                 memory.measure();
                 appliedTerm = snapshot.term();
                 waits.advance(snapshot.index());
-            }
+                return true;
+            });
         } finally {
             installing = false;
         }

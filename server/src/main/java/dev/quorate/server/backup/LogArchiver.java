@@ -201,7 +201,7 @@ final class LogArchiver {
                 put(from, slice.get());
             }
             report("");
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) { // the future would swallow it
             report(FailureText.of(e));
         }
     }

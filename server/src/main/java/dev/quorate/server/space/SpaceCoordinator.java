@@ -68,18 +68,18 @@ final class SpaceCoordinator {
         startNanos = now;
         long term = member.replication().consensus().status().term();
         SortedMap<Long, SpaceUsage> answers = new ConcurrentSkipListMap<>();
-        var unused = CompletableFuture.allOf(member.membership().voters().stream()
+        var round = CompletableFuture.allOf(member.membership().voters().stream()
                         .map(other -> other.id())
                         .filter(id -> id != ownId
                                 && member.replication().connections().isConnected(id))
                         .map(id -> ask(id, Bytes.EMPTY).thenAccept(usage -> answers.put(id, usage)))
                         .toArray(CompletableFuture<?>[]::new))
                 .handleAsync((all, failure) -> decide(new TreeMap<>(answers), term, failure), thread)
-                .thenCompose(step -> step)
-                .whenComplete((done, failure) -> thread.execute(() -> {
-                    running = false;
-                    rounds.report(failure);
-                }));
+                .thenCompose(step -> step);
+        local.whenDone(round, (done, failure) -> {
+            running = false;
+            rounds.report(failure);
+        });
     }
 
     private CompletableFuture<SpaceUsage> ask(long id, Bytes request) {

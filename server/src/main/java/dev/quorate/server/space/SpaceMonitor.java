@@ -16,9 +16,11 @@ import dev.quorate.server.space.SpaceUsage.Work;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -171,15 +173,13 @@ final class SpaceMonitor {
         String cause = diskFull ? "the disk is nearly full: " : "the store has reached its quota: ";
         if (!alarm && isVoter() && (diskFull || exceeds) && raising.add(cause)) {
             String reason = cause + sizes(freeBytes(), Work.NONE).describe();
-            var unused = (diskFull ? raiseForDisk() : member.spaceAlarm().raiseIfFull(0))
-                    .whenComplete((full, failure) -> thread.execute(() -> {
-                        alarms.report(failure);
-                        if (failure == null && full && state.alarms().isActive(ownAlarm)) {
-                            actions.report(
-                                    Actions.Kind.RAISE_ALARM, member.settings().name(), reason);
-                        }
-                        raising.remove(cause);
-                    }));
+            whenDone(diskFull ? raiseForDisk() : member.spaceAlarm().raiseIfFull(0), (full, failure) -> {
+                alarms.report(failure);
+                if (failure == null && full && state.alarms().isActive(ownAlarm)) {
+                    actions.report(Actions.Kind.RAISE_ALARM, member.settings().name(), reason);
+                }
+                raising.remove(cause);
+            });
         }
     }
 
@@ -243,17 +243,27 @@ final class SpaceMonitor {
         SpaceUsage before = usage();
         if (SpaceDecision.isDue(before, hasAlarm() || !isVoter() || filledByReplay)) {
             defragmenting = true;
-            var unused = CompletableFuture.completedFuture(member.maintenance())
-                    .thenCompose(maintenance -> maintenance.defragment()) // throws if the pool is full
-                    .whenComplete((done, failure) -> thread.execute(() -> {
-                        defragmentations.report(failure);
-                        if (failure == null) {
-                            actions.report(
-                                    Actions.Kind.DEFRAGMENT, member.settings().name(), before.describe());
-                        }
-                        defragmenting = false;
-                        backoff.start(usage(), environment.clock().monotonicNanos());
-                    }));
+            CompletableFuture<Void> call = CompletableFuture.completedFuture(member.maintenance())
+                    .thenCompose(maintenance -> maintenance.defragment()); // throws if the pool is full
+            whenDone(call, (done, failure) -> {
+                defragmentations.report(failure);
+                if (failure == null) {
+                    actions.report(Actions.Kind.DEFRAGMENT, member.settings().name(), before.describe());
+                }
+                defragmenting = false;
+                backoff.start(usage(), environment.clock().monotonicNanos());
+            });
         }
+    }
+
+    /** Passes the outcome of a call to a step on the thread. */
+    <T> void whenDone(CompletionStage<T> call, BiConsumer<T, @Nullable Throwable> step) {
+        var unused = call.whenComplete((result, failure) -> {
+            try {
+                thread.execute(() -> step.accept(result, failure));
+            } catch (Error e) { // the future would swallow it, and the work would count as running for ever
+                environment.faults().fail(e);
+            }
+        });
     }
 }

@@ -9,7 +9,6 @@ import dev.quorate.raft.spi.SharedLog.Tail;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.raft.spi.SharedLogException.Kind;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -67,38 +66,49 @@ public final class Lane {
 
     /** Passes the result of a call to a step. An {@code UNUSABLE} failure goes to {@code unusable}, without a retry. */
     public <T> void await(CompletableFuture<T> call, Consumer<? super T> then, Consumer<String> unusable) {
-        CompletableFuture<Runnable> answer = call.handle((result, thrown) -> {
-            if (thrown == null) {
-                return () -> then.accept(result);
-            } else if (EtcdException.causeOf(thrown) instanceof SharedLogException e && e.kind() == Kind.UNUSABLE) {
-                return () -> unusable.accept(FailureText.of(e));
-            }
-            throw new CompletionException(EtcdException.causeOf(thrown));
-        });
-        await(answer, Runnable::run);
+        start(call, then, unusable);
     }
 
     /** Passes the result of a call to a step, which may fail the call with a {@link SharedLogException}. */
     public <T> void await(CompletableFuture<T> call, Consumer<? super T> then) {
+        start(call, then, null);
+    }
+
+    private <T> void start(CompletableFuture<T> call, Consumer<? super T> then, @Nullable Consumer<String> unusable) {
         busy = true;
         obsolete = false;
         sinceNanos = failure == null ? loop.now() : sinceNanos;
-        var unused = call.whenComplete((result, thrown) -> loop.resume(result instanceof Tail, () -> {
+        var unused = call.whenComplete((result, thrown) -> {
             try {
-                if (thrown != null) {
-                    Throwable cause = EtcdException.causeOf(thrown);
-                    throw cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
-                } else if (!obsolete) {
-                    then.accept(result);
-                    failure = null;
-                    pauseNanos = 0;
-                }
-                busy = false;
-            } catch (SharedLogException e) {
-                failure = e;
-                pauseNanos = Math.min(PAUSE_NANOS_MAX, Math.max(PAUSE_NANOS_MIN, 2 * pauseNanos));
-                loop.submit(pauseNanos + random.nextInt((int) pauseNanos), () -> busy = false);
+                loop.resume(result instanceof Tail && unusable == null, () -> end(result, thrown, then, unusable));
+            } catch (Error e) { // the future would swallow it, and the lane would stay busy
+                loop.fail(e);
             }
-        }));
+        });
+    }
+
+    private <T> void end(
+            T result, @Nullable Throwable thrown, Consumer<? super T> then, @Nullable Consumer<String> unusable) {
+        try {
+            Runnable step = () -> then.accept(result);
+            if (thrown != null) {
+                Throwable cause = EtcdException.causeOf(thrown);
+                if (unusable != null && cause instanceof SharedLogException e && e.kind() == Kind.UNUSABLE) {
+                    step = () -> unusable.accept(FailureText.of(e));
+                } else {
+                    throw cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
+                }
+            }
+            if (!obsolete) {
+                step.run();
+                failure = null;
+                pauseNanos = 0;
+            }
+            busy = false;
+        } catch (SharedLogException e) {
+            failure = e;
+            pauseNanos = Math.min(PAUSE_NANOS_MAX, Math.max(PAUSE_NANOS_MIN, 2 * pauseNanos));
+            loop.submit(pauseNanos + random.nextInt((int) pauseNanos), () -> busy = false);
+        }
     }
 }

@@ -65,7 +65,7 @@ public final class Loop {
                 step.run();
             }
         } catch (RuntimeException | Error e) {
-            onFailure.accept(e);
+            fail(e);
         } finally {
             lock.unlock();
         }
@@ -82,10 +82,16 @@ public final class Loop {
                 dueWork.run();
             }
         } catch (RuntimeException | Error e) {
-            onFailure.accept(e);
+            fail(e);
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Stops the loop first, because the report may fail for lack of heap, and a step may be half-finished. */
+    void fail(Throwable cause) {
+        stopped = true;
+        onFailure.accept(cause);
     }
 
     public boolean isStopped() {
