@@ -130,11 +130,11 @@ final class BboltEngine implements StorageEngine {
             pending = before.pending();
             try {
                 pending.add(batch, before.batch() + 1);
-            } catch (RuntimeException | Error e) { // the batch is written only partially
+                view = new View(before.version(), before.committing(), pending, before.batch() + 1, mark);
+            } catch (RuntimeException | Error e) { // a commit would store rows of the batch without its mark
                 failure = e;
                 throw e;
             }
-            view = new View(before.version(), before.committing(), pending, before.batch() + 1, mark);
         }
         committer.wrote(pending.changes());
         if (pending.bytes() > settings.pendingBytesMax()) {
@@ -221,14 +221,27 @@ final class BboltEngine implements StorageEngine {
         }
     }
 
-    /** Commits all pending changes. The caller holds {@code committing}. */
+    /**
+     * Commits all pending changes. The caller holds {@code committing}. Any error ends the engine, because the next
+     * commit would store a later mark without the changes that this one has taken.
+     */
     private void commit() {
+        check();
         try {
-            store.awaitFreePages();
-        } catch (RuntimeException e) {
-            failure = e;
+            commitPending();
+        } catch (RuntimeException | Error e) {
+            failure = failure == null ? e : failure; // without a call, for which the stack may have no room
             throw e;
         }
+    }
+
+    /** Called when the committer has ended by an error. The next write reports it. */
+    void commitsEnded(Error cause) {
+        failure = failure == null ? cause : failure;
+    }
+
+    private void commitPending() {
+        store.awaitFreePages();
         View taken;
         synchronized (writing) {
             check();
@@ -257,12 +270,7 @@ final class BboltEngine implements StorageEngine {
                 rows.put(names.get(bucket), changes.all(bucket));
             }
         }
-        try {
-            return store.commit(rows, mark, true, phases);
-        } catch (RuntimeException | Error e) {
-            failure = e;
-            throw e;
-        }
+        return store.commit(rows, mark, true, phases);
     }
 
     /** Replaces the committed version and the changes that it contains. */
@@ -318,15 +326,18 @@ final class BboltEngine implements StorageEngine {
             Version last = target.commit(keys.rowsOf(store.current()), durableMark, false);
             try {
                 disk.replace(copy, file);
+                replaced.add(store);
+                target.renamed(file);
+                store = target;
+                publish(last);
+            } catch (RuntimeException | Error e) { // later commits could go to the old file
+                failure = e;
+                throw e;
             } catch (IOException e) {
                 StorageException failed = new StorageException("cannot replace the store " + file, e);
                 failure = failed; // unknown outcome: a restart may find the old or the new file
                 throw failed;
             }
-            replaced.add(store);
-            target.renamed(file);
-            store = target;
-            publish(last);
             endCopy();
             closeReplaced(false);
             return null;

@@ -50,6 +50,8 @@ final class Committer extends Thread {
             }
         } catch (StorageException | IllegalStateException e) {
             return; // the engine reports the failure to the next write
+        } catch (Error e) {
+            engine.commitsEnded(e);
         }
     }
 

@@ -14,10 +14,12 @@ import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.storage.contract.NumberedBatches;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.AbstractList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
@@ -62,6 +64,34 @@ final class BboltEngineFileTest {
             engine.write(batch(1), 1);
             assertThatThrownBy(engine::flush).isSameAs(error);
             assertThatThrownBy(() -> engine.write(batch(2), 2)).cause().isSameAs(error);
+        }
+    }
+
+    /** No port is called between taking the changes and writing them, so the error comes from a replaced field. */
+    @Test
+    void storesNoMarkWithoutTheChangesThatAFailedCommitHasTaken() throws ReflectiveOperationException {
+        Field names = BboltEngine.class.getDeclaredField("names");
+        names.setAccessible(true);
+        try (BboltEngine engine = open()) {
+            engine.write(batch(1), 1);
+            List<?> usual = (List<?>) names.get(engine);
+            names.set(engine, new AbstractList<Bytes>() {
+                @Override
+                public int size() {
+                    return usual.size();
+                }
+
+                @Override
+                public Bytes get(int index) {
+                    throw new OutOfMemoryError("Java heap space");
+                }
+            });
+            assertThatThrownBy(engine::flush).isInstanceOf(OutOfMemoryError.class);
+            names.set(engine, usual);
+        }
+        try (BboltEngine engine = open()) {
+            assertThat(engine.get(NumberedBatches.ROWS, Bytes.utf8("row1"))).isNull();
+            assertThat(engine.durableMark()).isZero();
         }
     }
 
