@@ -3,8 +3,10 @@ package dev.quorate.server.autopilot;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.log.Logs;
 import dev.quorate.membership.MemberIds;
+import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.RestartException;
 import dev.quorate.server.autopilot.decision.BootstrapDecision;
 import dev.quorate.server.autopilot.decision.IdentityDecision;
@@ -121,7 +123,16 @@ final class Steps {
                 || (record.stage() == Stage.EMPTY && record.repair().equals(Repair.NONE));
         SurvivorLog log =
                 isEmpty && config.cluster().initialState() == ClusterConfig.State.NEW ? store.readLog() : null;
-        return log != null && !MemberIds.isRandom(log.memberId()) && log.isUnused();
+        return log != null && !MemberIds.isRandom(log.memberId()) && log.isUnused() && !holdsKeys();
+    }
+
+    /** A store can have keys that are not from its log, if a restored file was copied over it. */
+    private boolean holdsKeys() {
+        return store.withStore((engine, log) -> {
+            try (Cursor rows = engine.scan(Buckets.KEY, Bytes.EMPTY, null, false)) {
+                return rows.next();
+            }
+        });
     }
 
     private Instance decode(@Nullable String place, Bytes record) {

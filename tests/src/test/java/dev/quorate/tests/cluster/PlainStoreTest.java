@@ -13,13 +13,17 @@ import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.server.embed.Snapshots;
+import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -193,6 +197,41 @@ class PlainStoreTest {
     }
 
     @Test
+    void keysThatWereCopiedBesideAnUnusedLogAreKept() throws IOException {
+        Path snapshot = work.resolve("backup.db");
+        try (Quorate source = Quorate.open("mem:")) {
+            source.put("owner", "backup");
+            Snapshots.save(source, snapshot);
+        }
+        Map<String, List<String>> cluster = new TreeMap<>();
+        urls.forEach((name, url) -> cluster.put(name, List.of(url)));
+        for (String name : List.of("b", "c")) {
+            builder(name).storage("bbolt").launch().close();
+            Path restored = work.resolve("restored-" + name);
+            SnapshotRestore.of(snapshot, restored)
+                    .storage("bbolt")
+                    .name(name)
+                    .initialCluster(cluster)
+                    .run();
+            Path store = Path.of("member", "snap", "db");
+            Files.move(restored.resolve(store), work.resolve(name).resolve(store), StandardCopyOption.REPLACE_EXISTING);
+        }
+
+        List<CompletableFuture<EmbeddedMember>> starts = Stream.of("a", "b", "c")
+                .map(name -> builder(name).storage("bbolt").settings(Map.of("autopilot", "true")))
+                .map(builder -> CompletableFuture.supplyAsync(
+                        () -> start(builder, Duration.ofSeconds(8)), task -> new Thread(task).start()))
+                .toList();
+        // The peers may refuse such a member, as they do without the autopilot.
+        starts.forEach(start -> start.handle((member, refusal) -> true).join());
+        launched.forEach(EmbeddedMember::close);
+
+        assertThat(Files.readString(work.resolve("b/member/snap/db"), StandardCharsets.ISO_8859_1)
+                        .contains("backup"))
+                .isTrue();
+    }
+
+    @Test
     void aCopyOfAnotherMemberIsRefusedButARenamedOrMovedMemberStarts() throws IOException {
         List<EmbeddedMember> first = Stream.of("a", "b", "c").map(this::launch).toList();
         first.forEach(member -> member.ready().join());
@@ -231,7 +270,11 @@ class PlainStoreTest {
     }
 
     private EmbeddedMember start(EmbeddedMember.Builder builder) {
-        EmbeddedMember member = builder.start(Duration.ofSeconds(60));
+        return start(builder, Duration.ofSeconds(60));
+    }
+
+    private EmbeddedMember start(EmbeddedMember.Builder builder, Duration limit) {
+        EmbeddedMember member = builder.start(limit);
         launched.add(member);
         return member;
     }
