@@ -251,9 +251,10 @@ final class Startup implements AutoCloseable {
             if (self.now().clusterId() != clusterId || repair.isDue()) {
                 return; // it has acted
             }
-            leaveIfTold(survey);
-            if (self.isForcing()) {
+            if (self.isForcing()) { // after a dry run, the flag is judged as without one: before the id is given up
                 beginRecovery(Trigger.FLAG);
+            } else {
+                leaveIfTold(survey);
             }
         }
     }

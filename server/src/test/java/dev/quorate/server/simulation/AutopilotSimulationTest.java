@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import dev.quorate.api.seed.Tally;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
+import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,33 @@ final class AutopilotSimulationTest {
                         .as("seed %d", TestSeed.VALUE + i)
                         .doesNotThrowAnyException();
             }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void keepsTheRecordOfARemovedLearnerWhoseFlagIsRefusedAfterADryRun() {
+        try (AutopilotSimulation simulation = new AutopilotSimulation(TestSeed.VALUE)) {
+            simulation.endFaults();
+            Pod learner = simulation.addPod("learner", "http://learner:2380");
+            simulation.network.route(learner);
+            simulation.awaitUnderLoad("a learner joins", simulation::isWhole);
+            long id = learner.directory.memberId();
+            ClusterHistory cluster = simulation.rules.cluster(learner.directory.clusterId());
+            simulation.stop(learner);
+            simulation.awaitUnderLoad(
+                    "an absent learner is removed", () -> !cluster.members().containsKey(id));
+            simulation.pause(1);
+
+            learner.force = true;
+            learner.directory.submit(Request.CHECK);
+            learner.startMillis = simulation.millis();
+            simulation.awaitUnderLoad(
+                    "the flag is refused", () -> simulation.tally().of(Kind.FORCE_REFUSED) > 0);
+
+            assertThat(learner.directory.request).isNull();
+            assertThat(learner.directory.memberId()).isEqualTo(id);
+            simulation.awaitUnderLoad("the learner joins again without the flag", simulation::isWhole);
         }
     }
 
