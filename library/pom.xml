@@ -9,7 +9,8 @@
 
   <properties>
     <module.name>dev.quorate.library</module.name>
-    <forbidden.excluded>dev/quorate/recipe/SystemScheduler.class</forbidden.excluded>
+    <!-- The timer reads the clock, and WorkLog prints to standard error if the logging is broken. -->
+    <forbidden.excluded>dev/quorate/recipe/SystemScheduler.class,dev/quorate/recipe/WorkLog.class</forbidden.excluded>
   </properties>
 
   <dependencies>
