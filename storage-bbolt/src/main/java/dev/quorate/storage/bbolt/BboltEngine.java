@@ -86,10 +86,15 @@ final class BboltEngine implements StorageEngine {
             Defragmentation.create(disk, file, names);
         }
         Store store = Store.open(disk, file, names, settings.cacheBytes(), false);
-        BboltEngine engine = new BboltEngine(disk, file, store, settings, phases, false);
-        engine.defragmentation.deleteLeftCopy();
-        engine.committer.start();
-        return engine;
+        try {
+            BboltEngine engine = new BboltEngine(disk, file, store, settings, phases, false);
+            engine.defragmentation.deleteLeftCopy();
+            engine.committer.start();
+            return engine;
+        } catch (RuntimeException | Error e) {
+            store.close(); // a restart needs its lock
+            throw e;
+        }
     }
 
     /**
@@ -330,6 +335,8 @@ final class BboltEngine implements StorageEngine {
                 target.renamed(file);
                 store = target;
                 publish(last);
+                endCopy();
+                closeReplaced(false);
             } catch (RuntimeException | Error e) { // later commits could go to the old file
                 failure = e;
                 throw e;
@@ -338,8 +345,6 @@ final class BboltEngine implements StorageEngine {
                 failure = failed; // unknown outcome: a restart may find the old or the new file
                 throw failed;
             }
-            endCopy();
-            closeReplaced(false);
             return null;
         }
     }
