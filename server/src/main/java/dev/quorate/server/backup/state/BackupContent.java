@@ -128,14 +128,24 @@ public record BackupContent(
                 : equals(reported);
     }
 
-    /** Returns whether this file has the members and the revision of another one. It may lack its changes of users. */
+    /**
+     * Returns whether this file has the members, the removals and the revision of another one. It may lack its changes
+     * of users.
+     */
     public boolean reaches(BackupContent other) {
-        return revision >= other.revision && memberIds.containsAll(other.memberIds);
+        return revision >= other.revision
+                && memberIds.containsAll(other.memberIds)
+                && currentIds.stream().noneMatch(other::hasRemoved);
+    }
+
+    /** A report without current members does not tell which ones were removed. */
+    private boolean hasRemoved(long id) {
+        return !currentIds.isEmpty() && memberIds.contains(id) && !currentIds.contains(id);
     }
 
     /**
-     * Orders two files of which one has no record. The two sides of a split brain admit different members. Changes of
-     * users and leases raise no revision, and indexes can be compared only within one log.
+     * Orders two files of which one has no record. The two sides of a split brain remove or admit different members.
+     * Changes of users and leases raise no revision, and indexes can be compared only within one log.
      */
     public boolean supersedes(BackupContent other) {
         if (revision != other.revision || position.equals(Position.START) || other.position.equals(Position.START)) {
