@@ -26,6 +26,7 @@ final class AutopilotFaults {
     private long readableMillis;
     private long restartMillis;
     private boolean founded;
+    private boolean hasAimedAtCatchUp;
 
     AutopilotFaults(AutopilotSimulation world, int seeds) {
         this.world = world;
@@ -54,11 +55,17 @@ final class AutopilotFaults {
     /** Called when an instance has set its data aside. The other seeds may be lost before it has caught up. */
     void aimAtCatchUp(Pod joining) {
         if (!keepsMajority && !world.isQuiet() && world.dice(3) == 0) {
+            hasAimedAtCatchUp = true;
             world.after(world.dice(100), () -> {
                 pods.stream().filter(pod -> pod.seed && pod != joining).forEach(world::wipe);
                 world.count(Kind.LOSS_DURING_CATCH_UP);
             });
         }
+    }
+
+    /** Returns whether seeds have been lost during a catch-up, or are about to be. */
+    boolean hasAimedAtCatchUp() {
+        return hasAimedAtCatchUp;
     }
 
     private void disturbFounding(Pod founder) {

@@ -32,8 +32,11 @@ final class AutopilotGrowth {
         holder = seeds.get(world.dice(seeds.size()));
     }
 
-    /** Ends with a whole cluster that has all writes of the wanted store. */
-    void run() {
+    /**
+     * Ends with a whole cluster that has all writes of the wanted store, and returns true. Returns false if the grown
+     * cluster has lost the directories of seeds, so that it may need an operator.
+     */
+    boolean run() {
         pods.forEach(world::stop);
         usePlain(holder);
         InstanceDirectory stale = copyOf(holder, holder);
@@ -50,11 +53,16 @@ final class AutopilotGrowth {
             rivals.forEach(world::wipe); // as the message advises
             disturb();
         }
+        if (world.faults.hasAimedAtCatchUp()) {
+            world.pause(1); // until the loss
+            return false;
+        }
         awaitCluster();
         if (seeds.size() > 1 && world.dice(2) == 0) {
             startStaleCopy(stale);
             awaitCluster();
         }
+        return true;
     }
 
     private void addRival(Pod pod) {
@@ -98,7 +106,7 @@ final class AutopilotGrowth {
         return copy;
     }
 
-    /** Runs faults that lose no directory, and ends them. */
+    /** Runs faults, and ends them. Directories are lost only by {@link AutopilotFaults#aimAtCatchUp}. */
     private void disturb() {
         world.setQuiet(false);
         for (int faults = world.dice(16); faults > 0; faults--) {

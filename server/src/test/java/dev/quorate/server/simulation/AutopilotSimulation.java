@@ -441,8 +441,11 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     void run(int count) {
         if (grows) {
             growth = new AutopilotGrowth(this);
-            growth.run();
+            boolean isWhole = growth.run();
             growth = null;
+            if (!isWhole) {
+                endFaults();
+            }
             quiet = false;
         }
         long lastEvent = events + count;
