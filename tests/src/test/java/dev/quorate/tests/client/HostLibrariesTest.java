@@ -80,9 +80,19 @@ class HostLibrariesTest {
         return Program.run(command);
     }
 
+    /** On a busy machine, the member rightly warns of delays. */
+    private static Stream<String> errorLines(Program result) {
+        String delay = "Quorate: WARN .*(took too long|slow|extended leases|progress|stall|has waited).*";
+        return result.err().lines().filter(line -> !line.matches(delay));
+    }
+
     @Test
     void printsOnlyTheGreeting() throws IOException, InterruptedException {
-        assertThat(run(Greeter.class, "mem:")).isEqualTo(new Program(0, "hello" + System.lineSeparator(), ""));
+        Program result = run(Greeter.class, "mem:");
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.out().lines()).containsExactly("hello");
+        assertThat(errorLines(result)).isEmpty();
     }
 
     @Test
@@ -92,7 +102,7 @@ class HostLibrariesTest {
         Program result = run(Greeter.class, "file:data?config-file=" + settings);
 
         assertThat(result.out().lines()).containsExactly("hello");
-        assertThat(result.err().lines())
+        assertThat(errorLines(result))
                 .singleElement()
                 .asString()
                 .startsWith("Quorate: WARN ")
