@@ -209,7 +209,7 @@ class RestartingStoreTest {
             closed.complete(null);
         });
         atWrite.set(new StackOverflowError());
-        catchThrowable(() -> store.put("k", ""));
+        var unused = catchThrowable(() -> store.put("k", ""));
 
         closed.get();
         assertThatCode(() -> open("").close()).doesNotThrowAnyException();

@@ -120,7 +120,7 @@ class PlainStoreTest {
         runAlone("a");
         EmbeddedMember a;
         int port = URI.create(urls.getOrDefault("b", "")).getPort();
-        try (ServerSocket hung = new ServerSocket(port, 8, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket hung = new ServerSocket(port, 8, InetAddress.getLoopbackAddress())) {
             hung.setSoTimeout(60_000);
             a = launch("a");
             try (Socket first = hung.accept();
