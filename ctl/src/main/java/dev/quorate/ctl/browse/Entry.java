@@ -15,6 +15,8 @@ final class Entry {
 
     private static final String ENCODED = "_base64";
     private static final List<String> NAMES = List.of("key", "value", "key" + ENCODED, "value" + ENCODED);
+    private static final List<String> V2_NAMES =
+            List.of("action", "node", "nodes", "dir", "createdIndex", "modifiedIndex", "expiration");
     private static final int SHOWN_MAX = 40;
 
     private final long line;
@@ -33,6 +35,12 @@ final class Entry {
     void checkName(long at, String name) {
         if (name.equals(FAILURE)) {
             throw new InputException(at, "the export that wrote this input has failed; export the keys again");
+        } else if (V2_NAMES.contains(name)) {
+            throw new InputException(
+                    at,
+                    "the field \"" + name + "\" belongs to a dump of the v2 API, which cannot be"
+                            + " imported; run \"quoratectl migrate\" with the old cluster (--from) or its"
+                            + " data directory (--data-dir)");
         } else if (!NAMES.contains(name)) {
             String shown = name.length() > SHOWN_MAX ? name.substring(0, SHOWN_MAX) + "..." : name;
             throw new InputException(at, "unknown field \"" + shown + "\"; the fields are " + String.join(", ", NAMES));

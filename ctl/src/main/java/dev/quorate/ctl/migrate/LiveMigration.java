@@ -6,6 +6,7 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
+import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.session.Session;
@@ -22,7 +23,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import javax.net.ssl.SSLContext;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /** {@code migrate --from}: copies a running server with the v2 API to the cluster at {@code --endpoints}. */
 @API(status = API.Status.INTERNAL)
@@ -45,9 +48,10 @@ public final class LiveMigration {
         refuseOfflineFlags(arguments);
         List<URI> endpoints =
                 arguments.texts("from").stream().map(LiveMigration::url).toList();
+        SSLContext tls = SourceTls.context(arguments, endpoints);
         Bytes prefix = arguments.bytes("prefix").isEmpty() ? ALL : arguments.bytes("prefix");
         KvTarget target = new KvTarget(calls(Session.of(arguments, console)), console, prefix);
-        LiveCopy copy = new LiveCopy(endpoints, target, prefix, ttl);
+        LiveCopy copy = new LiveCopy(endpoints, tls, target, prefix, ttl);
         target.load();
         Job saved = target.job();
         if (saved != null && saved.ttl() != ttl) {
@@ -58,7 +62,7 @@ public final class LiveMigration {
         }
         String file = arguments.text("report");
         boolean dry = arguments.bool("dry-run");
-        LiveReport report = perform(copy, dry, console);
+        LiveReport report = perform(copy, endpoints, dry, console);
         summarize(report, dry, console);
         if (!file.isEmpty()) {
             write(report, Path.of(file));
@@ -66,6 +70,11 @@ public final class LiveMigration {
         if (!dry) {
             console.out().println("the copy is complete up to index " + report.index());
         }
+    }
+
+    /** Refuses the flags of a live copy in the migration of a data directory. */
+    public static void refuseLiveFlags(Arguments arguments) {
+        SourceTls.refuseFlags(arguments, "without --from");
     }
 
     private static URI url(String text) {
@@ -95,14 +104,19 @@ public final class LiveMigration {
         return session.hasCommandTimeout() ? session.timedCalls() : session.client();
     }
 
-    private static LiveReport perform(LiveCopy copy, boolean dry, Console console) {
+    private static LiveReport perform(LiveCopy copy, List<URI> endpoints, boolean dry, Console console) {
+        ListingProgress progress = new ListingProgress(console);
+        copy.onListing(progress::update);
         try {
             if (dry) {
-                return copy.dryRun();
+                LiveReport planned = copy.dryRun();
+                progress.end();
+                return planned;
             }
             console.user().onEnd(copy::stop);
             boolean[] following = new boolean[1];
             copy.run(position -> {
+                progress.end();
                 if (!following[0]) {
                     following[0] = true;
                     console.out()
@@ -111,15 +125,45 @@ public final class LiveMigration {
                             .flush();
                 }
             });
+            progress.end();
             return copy.report();
         } catch (IOException e) {
-            throw new ExitException(
-                    ExitException.FAILED, e.getMessage() + (dry ? "" : "; run the command again to continue the copy"));
+            String again = dry ? "" : "; run the command again to continue the copy";
+            throw new ExitException(ExitException.FAILED, e.getMessage() + SourceTls.advice(e, endpoints) + again);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ExitException(ExitException.INTERRUPTED, "interrupted");
         } catch (IllegalStateException e) {
             throw new ExitException(ExitException.FAILED, FailureText.of(e));
+        }
+    }
+
+    /** Shows each listing of the source. Its size is estimated by that of the previous one. */
+    private static final class ListingProgress {
+        private final Console console;
+        private @Nullable Progress bar;
+        private long read;
+        private long expected;
+
+        ListingProgress(Console console) {
+            this.console = console;
+        }
+
+        void update(String phase, long keys) {
+            if (bar == null || keys == 1) {
+                end();
+                bar = new Progress(console, phase + " keys");
+                expected = read;
+            }
+            read = keys;
+            bar.update(keys, keys <= expected ? expected : 0);
+        }
+
+        void end() {
+            if (bar != null) {
+                bar.end();
+                bar = null;
+            }
         }
     }
 

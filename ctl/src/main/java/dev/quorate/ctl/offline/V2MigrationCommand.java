@@ -55,6 +55,9 @@ final class V2MigrationCommand {
                         Flag.bool("with-auth", "also migrate v2 users and roles"),
                         Flag.bool("with-hidden", "also migrate hidden keys and directories, whose names begin with _"),
                         Flag.strings("from", "", "client URLs of a running v2 cluster to copy from"),
+                        Flag.string("from-cacert", "", "CA bundle for verifying the certificates of the v2 cluster"),
+                        Flag.string("from-cert", "", "client certificate file for the v2 cluster"),
+                        Flag.string("from-key", "", "private key file for --from-cert"),
                         Flag.string("report", "", "write a list of everything that is not migrated to this file"),
                         Flag.bool("dry-run", "read and convert the data, but write nothing"))
                 .runs(V2MigrationCommand::run);
@@ -69,6 +72,7 @@ final class V2MigrationCommand {
             Failures.report("", "", () -> LiveMigration.run(arguments, console, ttl(arguments)));
             return;
         }
+        LiveMigration.refuseLiveFlags(arguments);
         String dataDir = arguments.text("data-dir");
         if (dataDir.isEmpty()) {
             throw ExitException.badArguments("--data-dir or --from is required");

@@ -108,6 +108,8 @@ class ImportInputTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         {"key":"a","Value":"1"}                      | unknown field "Value"
+        {"action":"get","node":{"dir":true}}         | run "quoratectl migrate"
+        {"key":"/a","value":"1","modifiedIndex":4}   | run "quoratectl migrate"
         {"key":"a"}                                  | "value" is missing
         {"value":"1"}                                | "key" is missing
         {"key":"","value":"1"}                       | "key" is empty

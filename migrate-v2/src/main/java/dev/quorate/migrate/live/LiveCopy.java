@@ -16,6 +16,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
+import javax.net.ssl.SSLContext;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,7 @@ public final class LiveCopy {
     private final CountDownLatch stop = new CountDownLatch(1);
     private volatile @Nullable IOException failure;
     private @Nullable LiveReport report;
+    private ObjLongConsumer<String> listed = (phase, keys) -> {};
 
     /** Directories with a TTL. The event of a file does not show the TTL of a directory above it. */
     private NavigableSet<Bytes> expiring = new TreeSet<>();
@@ -70,6 +73,15 @@ public final class LiveCopy {
      * @throws IllegalArgumentException if an endpoint is not an HTTP URL, or no key of a listing can have the prefix
      */
     public LiveCopy(List<URI> endpoints, LiveTarget target, Bytes prefix, TtlMode ttl) {
+        this(endpoints, null, target, prefix, ttl);
+    }
+
+    /**
+     * Creates a copy like {@link #LiveCopy(List, LiveTarget, Bytes, TtlMode)}, with certificates of its own.
+     *
+     * @param tls context for {@code https} endpoints; if null, one with the trust store and the key store of the JVM
+     */
+    public LiveCopy(List<URI> endpoints, @Nullable SSLContext tls, LiveTarget target, Bytes prefix, TtlMode ttl) {
         String text = prefix.toUtf8();
         if (!text.isEmpty() && !text.startsWith("/")) {
             throw new IllegalArgumentException("the prefix " + text + " matches no key: v2 keys begin with a slash");
@@ -78,11 +90,20 @@ public final class LiveCopy {
             throw new IllegalArgumentException("the prefix " + text
                     + " matches only hidden keys, which a live copy does not carry: read them with a v2 client");
         }
-        this.source = new V2Cluster(endpoints);
+        this.source = new V2Cluster(endpoints, tls);
         this.target = target;
         this.copied = new CopiedKeys(target);
         this.prefix = prefix;
         this.ttl = ttl;
+    }
+
+    /**
+     * Sets the receiver of the progress of each listing of the source. It runs on the thread of the copy.
+     *
+     * @param listener receives the phase, {@code checking} or {@code copying}, and the number of keys read so far
+     */
+    public void onListing(ObjLongConsumer<String> listener) {
+        listed = listener;
     }
 
     /** Ends the copy after a last comparison. Thread-safe. */
@@ -167,8 +188,9 @@ public final class LiveCopy {
                     + " already: a live copy needs an empty target, or one that it has begun");
         }
         LargestBatch largest = new LargestBatch();
-        Comparison planned =
-                source.list(index -> new Comparison(index, position, this::isCopied, prefix, copied, false, largest));
+        Comparison planned = source.list(
+                keys -> listed.accept("checking", keys),
+                index -> new Comparison(index, position, this::isCopied, prefix, copied, false, largest));
         Job job = new Job(source.cluster(), prefix, ttl);
         String conflict = conflict(saved, job, planned);
         if (conflict != null) {
@@ -250,7 +272,7 @@ public final class LiveCopy {
 
     /** Makes the target equal to a listing of the source. */
     private Comparison synchronize(boolean withLeases) throws IOException {
-        Comparison comparison = source.list(index -> {
+        Comparison comparison = source.list(keys -> listed.accept("copying", keys), index -> {
             if (index < position) {
                 throw new IllegalStateException("the index of the source has gone back from " + position + " to "
                         + index + ": its data was replaced; the new cluster keeps its keys");

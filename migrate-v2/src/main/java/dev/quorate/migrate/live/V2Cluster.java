@@ -18,7 +18,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +44,8 @@ final class V2Cluster {
     private final V2Client client;
     private volatile @Nullable String cluster;
 
-    V2Cluster(List<URI> endpoints) {
-        this.client = new V2Client(endpoints, null, null);
+    V2Cluster(List<URI> endpoints, @Nullable SSLContext tls) {
+        this.client = new V2Client(endpoints, null, tls);
     }
 
     /** Receives the nodes of a listing. */
@@ -109,9 +111,10 @@ final class V2Cluster {
      * Reads all nodes that are not hidden, with a linearizable read.
      *
      * @param listings creates the receiver, given the index of the listing; called again if an endpoint fails
+     * @param progress receives the number of files read so far
      * @return the receiver of the complete listing
      */
-    <T extends Listing> T list(LongFunction<T> listings) throws IOException {
+    <T extends Listing> T list(LongConsumer progress, LongFunction<T> listings) throws IOException {
         return client.send(request().query("quorum", "true"), (status, headers, in) -> {
             try (JsonParser body = JSON.createParser(in)) {
                 if (status != 200) {
@@ -130,7 +133,7 @@ final class V2Cluster {
                     if (body.currentToken() == JsonToken.FIELD_NAME
                             && body.currentName().equals("node")) {
                         body.nextToken();
-                        nodes(body, listing);
+                        nodes(body, listing, progress);
                         complete = true;
                     }
                 }
@@ -235,7 +238,8 @@ final class V2Cluster {
     }
 
     /** Reads a node and all nodes below it. The TTL of a directory stands before its content. */
-    private static void nodes(JsonParser body, Listing listing) throws IOException {
+    private static void nodes(JsonParser body, Listing listing, LongConsumer progress) throws IOException {
+        long files = 0;
         Deque<Fields> open = new ArrayDeque<>();
         open.push(new Fields(0));
         while (!open.isEmpty()) {
@@ -254,6 +258,7 @@ final class V2Cluster {
                 open.pop();
                 if (node.value != null) {
                     listing.file(node.toNode());
+                    progress.accept(++files);
                 } else if (!open.isEmpty()) {
                     listing.directory(node.toNode(), !node.hasChildren);
                 }

@@ -7,16 +7,19 @@ import dev.quorate.api.waiting.Conditions;
 import dev.quorate.ctl.Programs;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Output;
+import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.io.Resources;
 import dev.quorate.ctl.io.SystemTimer;
 import dev.quorate.ctl.io.Timer;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /** One run of {@code quoratectl migrate --from}, on a thread of this JVM. */
 public final class CopyRun {
@@ -34,6 +37,11 @@ public final class CopyRun {
 
     /** @param callsMax number of calls to the target after which the command is killed */
     CopyRun(String endpoint, String from, int callsMax, String... flags) {
+        this(endpoint, from, callsMax, Duration.ZERO, flags);
+    }
+
+    /** @param step time that seems to pass whenever the progress reads the clock */
+    CopyRun(String endpoint, String from, int callsMax, Duration step, String... flags) {
         callsLeft = new AtomicInteger(callsMax);
         List<String> line = new ArrayList<>(
                 List.of("migrate", "--endpoints=" + endpoint, "--command-timeout=1m", "--from=" + from));
@@ -43,7 +51,7 @@ public final class CopyRun {
                 new Output(printed),
                 new Output(printed),
                 Map.of(),
-                new KillingTimer(),
+                new KillingTimer(step),
                 new SignallingUser(),
                 new Resources());
         exitCode = CompletableFuture.supplyAsync(() -> run(line, console), task -> new Thread(task, "copy").start());
@@ -97,16 +105,27 @@ public final class CopyRun {
     /** Kills the command when it sets the time limit of a call, so that no call is in flight. */
     private final class KillingTimer implements Timer {
         private final Timer system = new SystemTimer();
+        private final Duration step;
+        private final AtomicInteger steps = new AtomicInteger();
+
+        KillingTimer(Duration step) {
+            this.step = step;
+        }
 
         @Override
         public long monotonicNanos() {
-            boolean beforeCall = StackWalker.getInstance()
-                    .walk(frames -> frames.limit(4)
-                            .anyMatch(each -> each.getMethodName().equals("commandDeadline")));
+            if (isCalledBy(frame -> frame.getClassName().equals(Progress.class.getName()))) {
+                return steps.incrementAndGet() * step.toNanos();
+            }
+            boolean beforeCall = isCalledBy(frame -> frame.getMethodName().equals("commandDeadline"));
             if (beforeCall && callsLeft.getAndDecrement() <= 0) {
                 throw new KilledException();
             }
             return system.monotonicNanos();
+        }
+
+        private static boolean isCalledBy(Predicate<StackWalker.StackFrame> caller) {
+            return StackWalker.getInstance().walk(frames -> frames.limit(5).anyMatch(caller));
         }
 
         @Override

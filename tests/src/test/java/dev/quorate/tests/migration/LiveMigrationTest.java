@@ -15,6 +15,7 @@ import dev.quorate.tests.migration.V2Tree.Change;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +101,15 @@ class LiveMigrationTest {
         assertThat(run.stop()).isZero();
         assertEqual();
         assertThat(target.values(POSITION)).containsEntry(POSITION, Long.toString(source.tree().index));
+    }
+
+    @Test
+    void showsTheProgressOfASlowCopy() {
+        CopyRun run = new CopyRun(target.url(), source.url(), Integer.MAX_VALUE, Duration.ofSeconds(10));
+        assertThat(run.stop()).as(run.output()).isZero();
+        assertThat(run.output())
+                .containsSubsequence(
+                        "checking keys: 3", "copying keys: 33 %", "copying keys: 100 %", "copied all keys");
     }
 
     @Test
@@ -248,6 +258,9 @@ class LiveMigrationTest {
         "--from=127.0.0.1:1,is not of the form http://host:port",
         "--data-dir=d,--data-dir has no effect",
         "--wal-dir=d,--wal-dir has no effect",
+        "--from-cacert=f,--from-cacert has no effect unless",
+        "--from-cert=f,--from-cert has no effect unless",
+        "--from-key=f,--from-key has no effect unless",
         "--to=d,--to has no effect",
         "--storage=h2,--storage has no effect",
         "--prefix=app,begin with a slash",
