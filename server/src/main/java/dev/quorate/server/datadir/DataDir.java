@@ -414,7 +414,7 @@ public final class DataDir implements AutoCloseable {
         String current = stored.isEmpty() ? engine : StoreFolders.engineOf(stored.get(0));
         if (!current.equals(engine)) {
             throw new BootException("data dir " + data + " holds a store of " + current + ", not of " + engine
-                    + ": start with --storage=" + current + " (in a program: select no engine), or run " + convert
+                    + ": set storage to " + current + " (in a program: select no engine), or run " + convert
                     + engine + "\"");
         }
     }
@@ -554,6 +554,15 @@ public final class DataDir implements AutoCloseable {
                     "the member starts with its store of " + storedEngine(data).orElse("") + ", but the other store in "
                             + member + " cannot be deleted: " + FailureText.of(e),
                     e);
+        }
+    }
+
+    /** Calls {@link #deleteDiscardedStore} after a failed conversion, and adds its own failure to that one. */
+    public void deleteDiscardedStoreAfter(Throwable failure) {
+        try {
+            deleteDiscardedStore();
+        } catch (BootException later) {
+            failure.addSuppressed(later);
         }
     }
 

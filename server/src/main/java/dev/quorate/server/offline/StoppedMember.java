@@ -18,6 +18,7 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.Commands;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.RowDigest;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.server.transfer.StoreReplacement;

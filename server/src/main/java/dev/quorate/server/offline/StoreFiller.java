@@ -18,6 +18,7 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.schema.ConfStateRecord;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.RevisionKeys;
+import dev.quorate.server.datadir.RowDigest;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.util.List;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public final class StartWaits {
     private @Nullable Thread waiting;
-    private boolean abandoned;
+    private volatile boolean abandoned;
     private volatile Supplier<String> awaited = () -> "";
 
     /** Describes what the startup is waiting for; empty if it is waiting for a quorum. */
@@ -22,12 +22,17 @@ public final class StartWaits {
     }
 
     public void setAwaited(String text) {
-        awaited = () -> text;
+        describeBy(() -> text);
     }
 
-    /** Sets a description that changes during the wait. Any thread may call it. */
+    /**
+     * Sets a description that changes during the wait. Any thread may call it. An abandoned startup keeps the one that
+     * explains its delay.
+     */
     public void describeBy(Supplier<String> text) {
-        awaited = text;
+        if (!abandoned || awaited().isEmpty()) {
+            awaited = text;
+        }
     }
 
     /**

@@ -94,9 +94,7 @@ class EmbeddedSettingsTest {
         Path store = Files.createDirectories(folder.resolve("member/store-rocksdb"));
         Files.writeString(store.resolve("CURRENT"), "MANIFEST-000001\n");
         assertRefused(EmbeddedMember.on(folder), "add quorate-storage-rocksdb");
-        assertRefused(
-                EmbeddedMember.on(folder).storage("h2"),
-                "holds a store of rocksdb, not of h2: start with --storage=rocksdb (in a program: select no engine)");
+        assertRefused(EmbeddedMember.on(folder).storage("h2"), "add quorate-storage-rocksdb");
     }
 
     @Test

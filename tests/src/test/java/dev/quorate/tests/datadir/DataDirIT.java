@@ -98,7 +98,7 @@ class DataDirIT {
             assertThat(refused.exitCode()).isEqualTo(1);
             assertThat(refused.err()).contains("\"level\":\"error\"", "data dir " + data());
             assertThat(refused.err())
-                    .contains(storage.equals("memory") ? "holds a member" : "start with --storage=bbolt");
+                    .contains(storage.equals("memory") ? "holds a member" : "start once without the setting storage");
             assertThat(FileTrees.content(data())).as("after " + storage).isEqualTo(before);
         }
         try (ServerProcess real = ServerProcess.start(etcd, work, List.of())) {
@@ -224,18 +224,20 @@ class DataDirIT {
     }
 
     @Test
-    void rejectsDataDirOfAnotherEngine() throws IOException, InterruptedException {
+    void rejectsMemoryOnDataDirButConvertsToDurableEngine() throws IOException, InterruptedException {
         try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, List.of("--storage=rocksdb"))) {
             assertThat(server.stop()).isEqualTo(128 + 15);
         }
         Map<String, String> before = FileTrees.content(data());
-        Program h2 = tryToStart("--storage=h2");
-        assertThat(h2.exitCode()).isEqualTo(1);
-        assertThat(h2.err()).contains("holds a store of rocksdb, not of h2: start with --storage=rocksdb");
         Program memory = tryToStart("--storage=memory");
         assertThat(memory.exitCode()).isEqualTo(1);
         assertThat(memory.err()).contains("holds a member, which storage memory would not read");
         assertThat(FileTrees.content(data())).isEqualTo(before);
+        try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, List.of("--storage=h2"))) {
+            assertThat(server.stop()).isEqualTo(128 + 15);
+        }
+        assertThat(data().resolve("member/store-h2")).isNotEmptyDirectory();
+        assertThat(data().resolve("member/store-rocksdb2")).doesNotExist();
     }
 
     @Test

@@ -100,7 +100,7 @@ public final class MemberFlags {
         in.group("Storage");
         Setting engine = in.flag(
                         "storage",
-                        "Storage engine: `rocksdb`, `bbolt`, `h2` or `memory`. If this is not set, an existing data directory keeps its current engine, and an instance on PostgreSQL uses `memory`.")
+                        "Storage engine: `rocksdb`, `bbolt`, `h2` or `memory`. The startup converts a store of another durable engine. If this is not set, an existing data directory keeps its current engine, and an instance on PostgreSQL uses `memory`.")
                 .own();
         Setting folder =
                 in.flag("data-dir", "Data directory. The server defaults to the member name followed by `.etcd`.");

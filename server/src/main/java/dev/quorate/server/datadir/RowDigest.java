@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.offline;
+package dev.quorate.server.datadir;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.storage.Bucket;
@@ -11,9 +11,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
+import org.apiguardian.api.API;
 
 /** Number and checksum of the rows of each bucket. A command compares its result with the rows that it has read. */
-final class RowDigest {
+@API(status = API.Status.INTERNAL)
+public final class RowDigest {
     private final Map<Bucket, Sum> sums = new HashMap<>();
     private long bytes;
 
@@ -30,17 +32,18 @@ final class RowDigest {
     }
 
     /** Selects rows. */
-    interface Filter {
+    @API(status = API.Status.INTERNAL)
+    public interface Filter {
         boolean includes(Bucket bucket, Bytes key);
     }
 
     /** Reads all rows of a store. */
-    static RowDigest of(StorageReader store) {
+    public static RowDigest of(StorageReader store) {
         return of(store, (bucket, key) -> true, bytes -> {});
     }
 
     /** Reads all rows of a store, and reports the size of those that the filter includes. */
-    static RowDigest of(StorageReader store, Filter filter, LongConsumer progress) {
+    public static RowDigest of(StorageReader store, Filter filter, LongConsumer progress) {
         RowDigest digest = new RowDigest();
         for (Bucket bucket : Buckets.ALL) {
             try (Cursor rows = store.scan(bucket, Bytes.EMPTY, null, false)) {
@@ -56,7 +59,7 @@ final class RowDigest {
     }
 
     /** Adds a row. The rows of a bucket must be added in key order. */
-    void add(Bucket bucket, Bytes key, Bytes value) {
+    public void add(Bucket bucket, Bytes key, Bytes value) {
         Sum sum = sum(bucket);
         sum.update(key);
         sum.update(value);
@@ -69,11 +72,12 @@ final class RowDigest {
     }
 
     /** Returns the length of all keys and values. */
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
-    long rows() {
+    /** Returns the number of rows. */
+    public long rows() {
         return sums.values().stream().mapToLong(sum -> sum.rows).sum();
     }
 
@@ -83,7 +87,7 @@ final class RowDigest {
      * @param name name of the result, for the message
      * @throws StorageException if it has other rows
      */
-    void requireEqual(RowDigest result, String name) {
+    public void requireEqual(RowDigest result, String name) {
         for (Bucket bucket : Buckets.ALL) {
             Sum expected = sum(bucket);
             Sum found = result.sum(bucket);
