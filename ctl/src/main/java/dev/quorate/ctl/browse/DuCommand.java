@@ -25,12 +25,10 @@ import dev.quorate.ctl.text.Numbers;
 import dev.quorate.ctl.text.Quoted;
 import java.util.List;
 import java.util.Locale;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** {@code du}: prints the prefixes whose keys and values take the most bytes. */
-@API(status = API.Status.INTERNAL)
-public final class DuCommand {
+final class DuCommand {
     private static final String LINE = "%8s %10s  %s";
 
     private DuCommand() {}
@@ -104,7 +102,7 @@ public final class DuCommand {
 
     private static void writeLines(Output out, Usage usage, long revision) {
         out.println(String.format(Locale.ROOT, LINE, "SIZE", "KEYS", "PREFIX"));
-        usage.finish().forEach(sum -> writeLine(out, sum, shown(sum.prefix())));
+        usage.finish().forEach(sum -> writeLine(out, sum, Quoted.key(sum.prefix())));
         if (usage.rest().keys() > 0) {
             writeLine(out, usage.rest(), "(the rest; --limit shows more)");
         }
@@ -113,13 +111,6 @@ public final class DuCommand {
 
     private static void writeLine(Output out, Sum sum, String name) {
         out.println(String.format(Locale.ROOT, LINE, Numbers.size(sum.bytes()), sum.keys(), name));
-    }
-
-    /** Quotes a key or prefix that would otherwise be invisible, control the terminal, or look like the total. */
-    public static String shown(Bytes prefix) {
-        String text = prefix.toUtf8();
-        String quoted = Quoted.of(prefix);
-        return quoted.equals('"' + text + '"') && !text.contains(" ") ? text : quoted;
     }
 
     private static void writeJson(

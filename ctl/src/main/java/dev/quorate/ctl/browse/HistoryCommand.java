@@ -171,7 +171,7 @@ final class HistoryCommand {
         long put = events.size() - deleted;
         String keys = events.stream()
                 .limit(KEYS_SHOWN)
-                .map(event -> DuCommand.shown(event.kv().key()))
+                .map(event -> Quoted.key(event.kv().key()))
                 .collect(Collectors.joining(" ", ": ", events.size() > KEYS_SHOWN ? " ..." : ""));
         out.println("revision " + events.get(0).kv().modRevision() + count(" put ", put)
                 + (put > 0 && deleted > 0 ? " and" : "") + count(" deleted ", deleted) + keys);

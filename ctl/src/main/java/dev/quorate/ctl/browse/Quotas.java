@@ -12,6 +12,7 @@ import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.session.Session;
 import dev.quorate.ctl.text.Numbers;
+import dev.quorate.ctl.text.Quoted;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -48,7 +49,7 @@ final class Quotas {
         }
 
         String describe() {
-            return "quota of " + (prefix.isEmpty() ? "all keys" : DuCommand.shown(prefix)) + " (" + action + "): "
+            return "quota of " + (prefix.isEmpty() ? "all keys" : Quoted.key(prefix)) + " (" + action + "): "
                     + keys
                     + (keysMax < 0 ? "" : " of " + keysMax) + " keys, " + Numbers.size(bytes)
                     + (bytesMax < 0 ? "" : " of " + Numbers.size(bytesMax));

@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.PagedRange;
+import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Output;
@@ -13,6 +14,7 @@ import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.session.Session;
+import dev.quorate.ctl.text.Quoted;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,7 +29,7 @@ final class TreeCommand {
                 .runs(TreeCommand::run);
     }
 
-    /** Node of the tree: one segment of a key. */
+    /** Node of the tree: one segment of a key, with one character per byte. */
     private static final class Node {
         private final Map<String, Node> children = new TreeMap<>();
         private boolean key;
@@ -49,7 +51,7 @@ final class TreeCommand {
 
         /** The lines already show where a segment begins, except for the first slash of a key. */
         private static String shown(String part, String indent) {
-            return part.startsWith("/") && !indent.isEmpty() ? part.substring(1) : part;
+            return Quoted.key(ByteText.bytes(part.startsWith("/") && !indent.isEmpty() ? part.substring(1) : part));
         }
 
         void print(Output out, String indent, long depth) {
@@ -80,10 +82,8 @@ final class TreeCommand {
         new PagedRange(client, KeyRange.prefix(prefix), true)
                 .forEach(
                         new Progress(console, "tree"),
-                        each -> root.add(each.key()
-                                .slice(prefix.length(), each.key().length())
-                                .toUtf8()));
-        console.out().println(prefix.isEmpty() ? "." : prefix.toUtf8());
+                        each -> root.add(ByteText.raw(each.key()).substring(prefix.length())));
+        console.out().println(prefix.isEmpty() ? "." : Quoted.key(prefix));
         root.print(console.out(), "", arguments.number("depth"));
         console.out().println(root.keys + " keys");
     }

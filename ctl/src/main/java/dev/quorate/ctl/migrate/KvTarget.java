@@ -22,6 +22,7 @@ import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.client.PagedRange;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Progress;
+import dev.quorate.ctl.text.Quoted;
 import dev.quorate.migrate.live.LiveTarget;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -173,7 +174,7 @@ final class KvTarget implements LiveTarget {
     }
 
     private IllegalArgumentException foreign(Bytes key) {
-        return refusal("the new cluster has the key " + key.toUtf8() + " already, and not from a running copy");
+        return refusal("the new cluster has the key " + Quoted.key(key) + " already, and not from a running copy");
     }
 
     private IllegalArgumentException refusal(String reason) {
@@ -181,7 +182,7 @@ final class KvTarget implements LiveTarget {
     }
 
     private String remedy() {
-        return "If no client uses the keys with the prefix " + prefix.toUtf8()
+        return "If no client uses the keys with the prefix " + Quoted.key(prefix)
                 + " in the new cluster, export them, delete them and copy again";
     }
 
@@ -210,7 +211,7 @@ final class KvTarget implements LiveTarget {
         read(each -> {
             Written written = own.get(each.key());
             if (written == null || written.revision() != each.modRevision()) {
-                throw disturbed("the key " + each.key().toUtf8());
+                throw disturbed("the key " + Quoted.key(each.key()));
             }
             entries.accept(new Entry(each.key(), each.value(), each.lease() != 0));
         });
@@ -317,7 +318,7 @@ final class KvTarget implements LiveTarget {
                     .max(Comparator.comparingInt(put -> put.value().length()))
                     .orElseThrow();
             throw new IllegalArgumentException(
-                    "cannot store a transaction with the key " + largest.key().toUtf8() + ", which has "
+                    "cannot store a transaction with the key " + Quoted.key(largest.key()) + ", which has "
                             + largest.value().length() + " bytes: " + ErrorText.of(e)
                             + "; raise --max-request-bytes of the new cluster and of this command",
                     e);

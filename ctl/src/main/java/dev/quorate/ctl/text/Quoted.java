@@ -36,6 +36,16 @@ public final class Quoted {
         return out.append('"').toString();
     }
 
+    /**
+     * Returns a key or prefix for the commands that etcdctl lacks. It is quoted only if it would otherwise be
+     * invisible, control the terminal, or read as several words.
+     */
+    public static String key(Bytes key) {
+        String text = key.toUtf8();
+        String quoted = of(key);
+        return quoted.equals('"' + text + '"') && !text.contains(" ") ? text : quoted;
+    }
+
     /** Returns the length of the valid UTF-8 sequence at an index, or 0. */
     private static int sequence(Bytes bytes, int at) {
         int first = bytes.at(at) & 0xFF;
