@@ -14,6 +14,7 @@ import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
 import dev.quorate.api.snapshot.ObjectStore;
 import dev.quorate.api.snapshot.ObjectStore.WrongKeyException;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.text.ReadLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -47,8 +48,10 @@ final class AgeEncryption implements ObjectStore.Encryption {
         if (file.toString().contains(SECRET)) {
             throw new IllegalArgumentException("the name of the key file is a key; save it in a file, and name that");
         }
-        List<String> lines =
-                TextFile.read("key file", file).lines().map(String::strip).toList();
+        List<String> lines = TextFile.read("key file", file, ReadLimit.BACKUP_KEYS)
+                .lines()
+                .map(String::strip)
+                .toList();
         List<String> identities = new ArrayList<>();
         List<String> recipients = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {

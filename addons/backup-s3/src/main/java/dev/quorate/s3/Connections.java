@@ -7,6 +7,7 @@ import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.security.TlsProvider;
 import dev.quorate.api.security.TlsSettings;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.text.ReadLimit;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,7 +61,8 @@ final class Connections extends SSLSocketFactory implements UrlConnectionFactory
     }
 
     private static SSLSocketFactory trusting(Path file) {
-        var pem = new ByteArrayInputStream(TextFile.read("CA file", file).getBytes(UTF_8));
+        var pem = new ByteArrayInputStream(
+                TextFile.read("CA file", file, ReadLimit.CERTIFICATES_AND_KEYS).getBytes(UTF_8));
         String invalid = "the CA file " + file + " must contain certificates in the PEM format, and nothing else";
         try {
             KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());

@@ -92,7 +92,7 @@ final class UserCommands {
 
     /** Unlike etcdctl, refuses an input without any line: it is the result of a missing secret. */
     private static String firstLine(Console console) {
-        String line = console.readLine();
+        String line = console.readPasswordLine();
         if (line == null) {
             throw ExitException.badArguments("standard input is empty: its first line must contain the password");
         }

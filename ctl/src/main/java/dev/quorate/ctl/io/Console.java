@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.io;
 
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.api.text.ReadLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
@@ -68,24 +71,46 @@ public record Console(
      * @throws ExitException if the input cannot be read, is UTF-16, or has CR alone as its line end
      */
     public @Nullable String readLine() {
-        return readLine(false);
+        return readLine(false, Long.MAX_VALUE, "");
     }
 
     /** Reads as {@link #readLine()}, but returns null for a line without a line end, which may be cut short. */
     public @Nullable String readEndedLine() {
-        return readLine(true);
+        return readLine(true, Long.MAX_VALUE, "");
+    }
+
+    /** Reads as {@link #readEndedLine()} a line of an input that is kept whole, of which some bytes were read. */
+    public @Nullable String readEndedLine(ReadLimit limit, long readBytes) {
+        return readLine(true, limit.bytes() - readBytes, limit.exceeded());
+    }
+
+    /** Reads as {@link #readLine()} a line that holds a password. */
+    public @Nullable String readPasswordLine() {
+        return readLine(false, ReadLimit.PASSWORD.bytes(), ReadLimit.PASSWORD.exceeded());
+    }
+
+    /** Reads the rest of standard input. */
+    public Bytes readAll(ReadLimit limit) {
+        try {
+            return Bytes.wrap(limit.read(in));
+        } catch (IOException e) {
+            throw unreadable(FailureText.of(e));
+        }
     }
 
     /** Reads a line as text. Returns the empty string at the end of the input, which callers must not store. */
     public String readPassword() {
-        String line = readLine();
+        String line = readPasswordLine();
         return line == null ? "" : ByteText.decode(line);
     }
 
-    private @Nullable String readLine(boolean needsEnd) {
+    private @Nullable String readLine(boolean needsEnd, long bytesMax, String exceeded) {
         StringBuilder read = new StringBuilder();
         int next = readByte();
         for (; next >= 0 && next != '\n'; next = readByte()) {
+            if (read.length() >= bytesMax) {
+                throw unreadable(exceeded);
+            }
             read.append((char) next);
         }
         String mark = ByteText.encode("\ufeff");
@@ -109,7 +134,11 @@ public record Console(
         try {
             return in.read();
         } catch (IOException e) {
-            throw new ExitException(ExitException.FAILED, "read /dev/stdin: " + e.getMessage());
+            throw unreadable(FailureText.of(e));
         }
+    }
+
+    private static ExitException unreadable(String reason) {
+        return new ExitException(ExitException.FAILED, "read /dev/stdin: " + reason);
     }
 }

@@ -4,15 +4,16 @@ package dev.quorate.ctl.kv;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
+import dev.quorate.api.text.ReadLimit;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.print.KvReports;
+import dev.quorate.ctl.session.GlobalFlags;
 import dev.quorate.ctl.session.Ids;
 import dev.quorate.ctl.session.Session;
-import java.io.IOException;
 
 /** {@code put}: stores a value. */
 final class PutCommand {
@@ -39,14 +40,14 @@ final class PutCommand {
                 .runs(PutCommand::run);
     }
 
-    private static void run(Arguments arguments, Console console) throws IOException {
-        PutRequest request = request(arguments, console);
+    private static void run(Arguments arguments, Console console) {
+        PutRequest request = request(arguments, console, GlobalFlags.inputLimit(arguments, console));
         Session session = Session.of(arguments, console);
         PutResponse response = session.timedClient().kv(kv -> kv.put(request));
         session.display().show(KvReports.of(response));
     }
 
-    static PutRequest request(Arguments arguments, Console console) throws IOException {
+    static PutRequest request(Arguments arguments, Console console, ReadLimit limit) {
         if (arguments.count() == 0) {
             throw missingValue();
         }
@@ -59,7 +60,7 @@ final class PutCommand {
         } else if (arguments.count() > 1) {
             value = arguments.bytes(1);
         } else {
-            value = Bytes.wrap(console.in().readAllBytes());
+            value = console.readAll(limit);
             if (value.isEmpty()) {
                 throw missingValue();
             }

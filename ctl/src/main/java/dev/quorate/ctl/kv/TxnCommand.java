@@ -5,6 +5,7 @@ import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.text.ReadLimit;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
@@ -14,15 +15,24 @@ import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.line.UsageException;
 import dev.quorate.ctl.print.KvReports;
+import dev.quorate.ctl.session.GlobalFlags;
 import dev.quorate.ctl.session.Session;
 import dev.quorate.ctl.text.Words;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /** {@code txn}: reads a transaction from standard input. */
 final class TxnCommand {
-    private TxnCommand() {}
+    private final Console console;
+    private final ReadLimit limit;
+    private long readBytes;
+
+    private TxnCommand(Console console, ReadLimit limit) {
+        this.console = console;
+        this.limit = limit;
+    }
 
     static Command create() {
         return new Command("txn [options]", "Executes the requests on standard input as one transaction")
@@ -47,39 +57,45 @@ final class TxnCommand {
                 .runs(TxnCommand::run);
     }
 
-    private static void run(Arguments arguments, Console console) throws IOException {
+    private static void run(Arguments arguments, Console console) {
         if (arguments.count() != 0) {
             throw ExitException.badArguments("txn command does not accept argument");
         }
         Session session = Session.of(arguments, console);
         Client client = session.timedCalls(); // the time for the input does not count
         boolean prompts = arguments.bool("interactive");
+        TxnCommand input = new TxnCommand(console, GlobalFlags.inputLimit(arguments, console));
         List<Compare> compares = new ArrayList<>();
-        for (String line : part(console, prompts ? "compares:" : "")) {
+        for (String line : input.part(prompts ? "compares:" : "")) {
             compares.add(compare(line, client));
         }
-        List<RequestOp> success = requests(console, prompts ? "success requests (get, put, del):" : "");
-        List<RequestOp> failure = requests(console, prompts ? "failure requests (get, put, del):" : "");
+        List<RequestOp> success = input.requests(prompts ? "success requests (get, put, del):" : "");
+        List<RequestOp> failure = input.requests(prompts ? "failure requests (get, put, del):" : "");
 
         session.display().show(KvReports.of(client.txn(new TxnRequest(compares, success, failure))));
     }
 
     /** Reads lines up to an empty one. */
-    private static List<String> part(Console console, String prompt) {
+    private Iterable<String> part(String prompt) {
         if (!prompt.isEmpty()) {
             console.out().println(prompt).flush();
         }
-        List<String> lines = new ArrayList<>();
+        StringBuilder lines = new StringBuilder(); // a list of short lines would take many times their size
         while (true) {
-            String line = console.readEndedLine();
+            String line = console.readEndedLine(limit, readBytes);
             if (line == null) {
                 throw invalid("EOF");
             }
+            readBytes += line.length() + 1;
             String stripped = line.strip();
             if (stripped.isEmpty()) {
-                return lines;
+                return () -> Pattern.compile(".+", Pattern.UNIX_LINES)
+                        .matcher(lines)
+                        .results()
+                        .map(MatchResult::group)
+                        .iterator();
             }
-            lines.add(stripped);
+            lines.append(stripped).append('\n');
         }
     }
 
@@ -93,15 +109,15 @@ final class TxnCommand {
         }
     }
 
-    private static List<RequestOp> requests(Console console, String prompt) throws IOException {
+    private List<RequestOp> requests(String prompt) {
         List<RequestOp> requests = new ArrayList<>();
-        for (String line : part(console, prompt)) {
-            requests.add(request(line, console));
+        for (String line : part(prompt)) {
+            requests.add(request(line));
         }
         return requests;
     }
 
-    private static RequestOp request(String line, Console console) throws IOException {
+    private RequestOp request(String line) {
         List<String> words;
         try {
             words = Words.split(line);
@@ -115,7 +131,7 @@ final class TxnCommand {
         try {
             return switch (words.get(0)) {
                 case "get" -> GetCommand.request(GetCommand.create().parse(rest));
-                case "put" -> PutCommand.request(PutCommand.create().parse(rest), console);
+                case "put" -> PutCommand.request(PutCommand.create().parse(rest), console, limit);
                 case "del" -> DeleteCommand.request(DeleteCommand.create().parse(rest), console);
                 default -> throw new UsageException("unknown request");
             };

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.session;
 
+import dev.quorate.api.text.ReadLimit;
 import dev.quorate.api.text.ShellText;
 import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import org.apiguardian.api.API;
 
@@ -92,8 +94,19 @@ public final class GlobalFlags {
                 .replaceAll("(?<=^|`|&& |; )quoratectl ", Matcher.quoteReplacement(command.toString()));
     }
 
+    /** Returns the limit of a request on standard input, which leaves room for escape sequences. */
+    public static ReadLimit inputLimit(Arguments arguments, Console console) {
+        long requestBytes = withEnvironment(arguments, console, warning -> {}).number("max-request-bytes");
+        long mebibytes = (Math.min(Math.max(requestBytes, 0), Integer.MAX_VALUE) * 8) >> 20;
+        return mebibytes > ReadLimit.REQUEST.mebibytes() ? new ReadLimit((int) mebibytes) : ReadLimit.REQUEST;
+    }
+
     /** Returns the arguments with the values of environment variables. */
     static Arguments withEnvironment(Arguments arguments, Console console) {
+        return withEnvironment(arguments, console, console.err()::println);
+    }
+
+    private static Arguments withEnvironment(Arguments arguments, Console console, Consumer<String> warnings) {
         Map<String, String> values = new HashMap<>();
         for (Map.Entry<String, String> variable : console.environment().entrySet()) {
             String name = variable.getKey();
@@ -105,7 +118,7 @@ public final class GlobalFlags {
             String flag =
                     name.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
             if (!isGlobal(flag)) {
-                console.err().println("warning: unrecognized environment variable " + name);
+                warnings.accept("warning: unrecognized environment variable " + name);
                 continue;
             } else if (arguments.isSet(flag)) {
                 throw new ExitException(
@@ -115,9 +128,7 @@ public final class GlobalFlags {
             }
             String value = variable.getValue();
             if (value.endsWith("\r") && FREE_TEXTS.contains(flag)) {
-                console.err()
-                        .println(
-                                "warning: " + name + " ends with a carriage return, which counts as part of its value");
+                warnings.accept("warning: " + name + " ends with a carriage return, which counts as part of its value");
             } else if (value.endsWith("\r")) { // from a file with CR LF
                 value = value.substring(0, value.length() - 1);
             }

@@ -72,7 +72,7 @@ public final class ShellCommand {
     private static Console inScript(Console console) {
         InputStream lines = new FilterInputStream(console.in()) {
             @Override
-            public byte[] readAllBytes() {
+            public int readNBytes(byte[] target, int offset, int length) { // called by Console.readAll
                 throw ExitException.badArguments("the value is missing; standard input holds the commands");
             }
         };

@@ -2,6 +2,7 @@
 package dev.quorate.ctl.v2;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.ReadLimit;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -173,7 +174,7 @@ final class KeyCommands {
         if (arguments.count() > 1) {
             return request.form("value", arguments.bytes(1));
         }
-        Bytes input = Bytes.wrap(console.in().readAllBytes());
+        Bytes input = console.readAll(ReadLimit.REQUEST);
         if (input.isEmpty()) {
             throw V2Session.failure(ExitException.FAILED, "value required");
         }

@@ -2,10 +2,13 @@
 package dev.quorate.log.postgres;
 
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.text.ReadLimit;
 import dev.quorate.files.UserText;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.raft.spi.SharedLogException.Kind;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -78,7 +81,7 @@ final class Login implements Connector {
     private static String readPassword(Path file) {
         String fault;
         try {
-            List<String> lines = UserText.readAll(file)
+            List<String> lines = UserText.textOf(ReadLimit.PASSWORD.readAndClose(Files.newInputStream(file)))
                     .lines()
                     .filter(line -> !line.isBlank())
                     .toList();
@@ -87,7 +90,7 @@ final class Login implements Connector {
             }
             fault = file + (lines.isEmpty() ? " is empty" : " has several lines");
         } catch (IOException e) {
-            fault = FailureText.of(e);
+            fault = (e instanceof FileSystemException ? "" : file + ": ") + FailureText.of(e);
         }
         throw new SharedLogException(
                 Kind.REJECTED,

@@ -6,6 +6,7 @@ import dev.quorate.api.security.PemFiles;
 import dev.quorate.api.security.TlsProvider;
 import dev.quorate.api.security.TlsSettings;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.text.ReadLimit;
 import dev.quorate.files.UserText;
 import dev.quorate.raft.spi.SharedLogException;
 import java.io.ByteArrayInputStream;
@@ -145,10 +146,11 @@ public final class TlsSockets extends WrappedFactory {
     }
 
     private static byte[] read(String file) throws IOException {
+        byte[] content = ReadLimit.CERTIFICATES_AND_KEYS.readAndClose(Files.newInputStream(Path.of(file)));
         try {
-            return UserText.readAll(Path.of(file)).getBytes(StandardCharsets.UTF_8);
+            return UserText.textOf(content).getBytes(StandardCharsets.UTF_8);
         } catch (UserText.MalformedException binary) {
-            return Files.readAllBytes(Path.of(file));
+            return content;
         }
     }
 

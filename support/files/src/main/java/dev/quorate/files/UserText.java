@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.files;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -10,8 +11,6 @@ import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HexFormat;
 import org.apiguardian.api.API;
 
@@ -51,13 +50,11 @@ public final class UserText extends Reader {
         bytes.put(start).flip();
     }
 
-    /** Returns the text of a whole file. */
-    public static String readAll(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            StringWriter text = new StringWriter();
-            new UserText(in).transferTo(text);
-            return text.toString();
-        }
+    /** Returns the text of a whole file's content. */
+    public static String textOf(byte[] content) throws IOException {
+        StringWriter text = new StringWriter();
+        new UserText(new ByteArrayInputStream(content)).transferTo(text);
+        return text.toString();
     }
 
     /**

@@ -2,6 +2,7 @@
 package dev.quorate.security;
 
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.text.ReadLimit;
 import dev.quorate.log.Logs;
 import java.io.IOException;
 import java.net.Socket;
@@ -54,6 +55,7 @@ final class FileKeys extends X509ExtendedKeyManager {
         this.selfSigned = selfSigned;
         files = new ParsedFiles<>(
                 List.of(certFile, keyFile),
+                ReadLimit.CERTIFICATES_AND_KEYS,
                 contents -> new Version(
                         Integer.toString(readVersions.incrementAndGet()),
                         Identity.parse(certFile, contents.get(0), contents.get(1))));

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.security;
 
+import dev.quorate.api.text.ReadLimit;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -44,11 +45,13 @@ final class ParsedFiles<T> {
     private static final Map<String, byte[]> PIPES = new ConcurrentHashMap<>();
 
     private final List<String> files;
+    private final ReadLimit limit;
     private final Parser<T> parser;
     private volatile @Nullable Parsed<T> last;
 
-    ParsedFiles(List<String> files, Parser<T> parser) {
+    ParsedFiles(List<String> files, ReadLimit limit, Parser<T> parser) {
         this.files = List.copyOf(files);
+        this.limit = limit;
         this.parser = parser;
     }
 
@@ -56,7 +59,7 @@ final class ParsedFiles<T> {
     T get() throws IOException {
         List<byte[]> contents = new ArrayList<>();
         for (String file : files) {
-            contents.add(read(file));
+            contents.add(read(file, limit));
         }
         Parsed<T> known = last;
         if (known == null || !known.isOf(contents)) {
@@ -87,11 +90,15 @@ final class ParsedFiles<T> {
         return content;
     }
 
-    /** Reads a file. Error messages are those of Go. */
+    /** Reads a file of certificates or keys. Error messages are those of Go. */
     static byte[] read(String file) throws IOException {
+        return read(file, ReadLimit.CERTIFICATES_AND_KEYS);
+    }
+
+    private static byte[] read(String file, ReadLimit limit) throws IOException {
         try {
             byte[] kept = PIPES.get(file);
-            return kept != null ? kept : Files.readAllBytes(Path.of(file));
+            return kept != null ? kept : limit.readAndClose(Files.newInputStream(Path.of(file)));
         } catch (NoSuchFileException e) {
             throw new IOException("open " + file + ": no such file or directory", e);
         } catch (AccessDeniedException e) {

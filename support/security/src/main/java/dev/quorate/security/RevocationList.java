@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.security;
 
+import dev.quorate.api.text.ReadLimit;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.cert.CertificateException;
@@ -22,7 +23,7 @@ final class RevocationList {
     private final ParsedFiles<Set<BigInteger>> serials;
 
     RevocationList(String file) {
-        serials = new ParsedFiles<>(List.of(file), contents -> parse(contents.get(0)));
+        serials = new ParsedFiles<>(List.of(file), ReadLimit.REVOCATION_LIST, contents -> parse(contents.get(0)));
     }
 
     private static Set<BigInteger> parse(byte[] content) throws IOException {

@@ -170,6 +170,14 @@ class AuthorityFileTest {
     }
 
     @Test
+    void namesAnEmptyFileAsEmpty() throws IOException {
+        AuthorityFile file = open("", true);
+
+        assertThat(file.read()).isEmpty();
+        assertThat(file.problem()).endsWith("ca.crt: it is empty");
+    }
+
+    @Test
     void readsAPipeOnce() throws IOException {
         AuthorityFile file = open(pems.get(0), false);
         content = "";

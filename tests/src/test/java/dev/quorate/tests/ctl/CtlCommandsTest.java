@@ -381,6 +381,22 @@ class CtlCommandsTest {
     }
 
     @Test
+    void quotesKeysThatWouldControlTheTerminal() {
+        output("put odd/\u001b[2Jx/plain 1");
+
+        prints("tree odd/", "odd/", "└── \"\\x1b[2Jx\"/", "    └── plain", "1 keys");
+        prints("tree odd/\u001b[2Jx/", "\"odd/\\x1b[2Jx/\"", "└── plain", "1 keys");
+    }
+
+    @Test
+    void refusesAnOversizedCaFile(@TempDir Path directory) throws IOException {
+        Path file = Files.write(directory.resolve("ca.pem"), new byte[17 << 20]);
+        Program get = new InProcessCtl("https://127.0.0.1:1").run("get a --cacert " + file, "");
+
+        assertThat(get.err()).contains(file + ": it is larger than 16 MiB");
+    }
+
+    @Test
     void importsAndShowsKeys() {
         String keys = "{\"key\":\"a/b\",\"value\":\"1\"}\n{\"key\":\"a/c\",\"value\":\"2\"}\n";
 

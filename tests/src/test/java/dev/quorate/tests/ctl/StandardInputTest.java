@@ -99,6 +99,21 @@ class StandardInputTest {
     }
 
     @Test
+    @Tag("slow")
+    void refusesAnInputAboveItsLimit() {
+        Program refused = new Program(1, "", "Error: read /dev/stdin: it is larger than 16 MiB\n");
+        String large = "x".repeat(17 << 20);
+
+        assertThat(ctl.run("put a", large)).isEqualTo(refused);
+        assertThat(ctl.run("txn", large)).isEqualTo(refused);
+        assertThat(ctl.run("txn", ("x".repeat(1023) + "\n").repeat(17 << 10))).isEqualTo(refused);
+        assertThat(ctl.run("put a --max-request-bytes 3145728", large + large).err())
+                .contains("larger than 24 MiB");
+        assertThat(ctl.run("user add u --interactive=false", large).err()).contains("larger than 1 MiB");
+        assertThat(ctl.run("--user root get a", large).err()).contains("larger than 1 MiB");
+    }
+
+    @Test
     void refusesATransactionThatIsCutShort() {
         assertThat(ctl.run("txn", "\nput a 1\n\n ")).isEqualTo(new Program(3, "", "Error: EOF\n"));
         assertThat(ctl.run("txn", "\r\nput a 2\r\n\r\n\r\n").exitCode()).isZero();

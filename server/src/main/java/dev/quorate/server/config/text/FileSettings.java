@@ -2,11 +2,13 @@
 package dev.quorate.server.config.text;
 
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.text.ReadLimit;
 import dev.quorate.api.text.SecretFlags;
 import dev.quorate.files.UserText;
 import dev.quorate.server.config.InvalidSettingException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -63,7 +65,7 @@ public final class FileSettings {
     private Map<String, Object> parse(Path file) {
         String text = "";
         try {
-            text = UserText.readAll(file);
+            text = UserText.textOf(ReadLimit.CONFIGURATION.readAndClose(Files.newInputStream(file)));
             Map<String, Object> entries = ConfigFile.parse(text);
             lines.putAll(ConfigFile.lines(text, warnings::add));
             return entries;

@@ -7,13 +7,13 @@ import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.problem.QuotaReport.Rule;
 import dev.quorate.api.problem.QuotaReport.Usage;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.text.ReadLimit;
 import dev.quorate.log.Logs;
 import dev.quorate.quota.QuotaRules;
 import dev.quorate.quota.RulesParser;
 import dev.quorate.server.apply.PrefixQuotas;
 import dev.quorate.server.runtime.Environment;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +35,6 @@ import org.slf4j.Logger;
 @API(status = API.Status.INTERNAL)
 public final class QuotaFile {
     private static final Logger LOG = Logs.of(QuotaFile.class);
-    private static final int BYTES_MAX = 1 << 20;
     private static final int PROBLEMS_MAX = 10;
     private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final String GAUGE = "quorate_prefix_quota_used_ratio";
@@ -64,14 +63,10 @@ public final class QuotaFile {
         if (!Files.isRegularFile(file)) {
             throw new IllegalArgumentException("it is missing or inaccessible, or not a regular file");
         }
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] read = in.readNBytes(BYTES_MAX + 1);
-            if (read.length > BYTES_MAX) {
-                throw new IllegalArgumentException("it is larger than 1 MiB");
-            }
-            return read;
+        try {
+            return ReadLimit.QUOTA_RULES.readAndClose(Files.newInputStream(file));
         } catch (IOException e) {
-            throw new IllegalArgumentException("it is unreadable: " + FailureText.of(e));
+            throw new IllegalArgumentException(FailureText.of(e));
         }
     }
 

@@ -37,6 +37,15 @@ class TextSettingsTest {
             "metrics", "extensive",
             "v2-deprecation", "write-only-drop-data");
 
+    @Test
+    void refusesAnOversizedFile(@TempDir Path folder) throws IOException {
+        Path file = Files.write(folder.resolve("large.yml"), new byte[5 << 20]);
+
+        assertThatThrownBy(() -> TextSettings.read(file))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessage("open " + file + ": it is larger than 4 MiB");
+    }
+
     private static MemberConfig apply(MemberConfig base, String name, String value) {
         return TextSettings.of(Map.of(name, value)).applyTo(base);
     }
