@@ -224,6 +224,23 @@ class DataDirIT {
     }
 
     @Test
+    void convertsDataDirOfEtcdAfterOneStartWithoutStorage() throws IOException, InterruptedException {
+        try (ServerProcess real = ServerProcess.start(TestPrograms.etcdProgramOrSkip("etcd"), work, List.of())) {
+            real.etcdctl("put", "theirs", "kept");
+            real.stop();
+        }
+        for (List<String> flags : List.of(List.<String>of(), List.of("--storage=h2"), List.<String>of())) {
+            try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, flags)) {
+                assertThat(server.etcdctl("get", "theirs", "--print-value-only").out())
+                        .isEqualTo("kept\n");
+                server.stop();
+            }
+        }
+        assertThat(data().resolve("member/store-h2")).isNotEmptyDirectory(); // the default has not converted it again
+        assertThat(data().resolve("member/snap/db")).doesNotExist();
+    }
+
+    @Test
     void rejectsMemoryOnDataDirButConvertsToDurableEngine() throws IOException, InterruptedException {
         try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, List.of("--storage=rocksdb"))) {
             assertThat(server.stop()).isEqualTo(128 + 15);
