@@ -4,6 +4,7 @@ package dev.quorate.tests.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.server.datadir.StoreFolders;
+import dev.quorate.server.offline.StoreConversion;
 import dev.quorate.tests.harness.Extent;
 import dev.quorate.tests.harness.FileTrees;
 import dev.quorate.tests.harness.Ports;
@@ -238,6 +239,19 @@ class DataDirIT {
         }
         assertThat(data().resolve("member/store-h2")).isNotEmptyDirectory(); // the default has not converted it again
         assertThat(data().resolve("member/snap/db")).doesNotExist();
+    }
+
+    @Test
+    void convertsAStoreThatEtcdCannotUseHoweverItsWalEnds() throws IOException, InterruptedException {
+        try (ServerProcess real = ServerProcess.start(TestPrograms.etcdProgramOrSkip("etcd"), work, List.of())) {
+            real.etcdctl("put", "theirs", "kept");
+            real.stop();
+        }
+        StoreConversion.run(data(), "h2", bytes -> {});
+        try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, List.of("--storage=rocksdb"))) {
+            assertThat(server.etcdctl("get", "theirs", "--print-value-only").out())
+                    .isEqualTo("kept\n");
+        }
     }
 
     @Test

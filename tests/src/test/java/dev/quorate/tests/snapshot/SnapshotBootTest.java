@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -107,6 +108,16 @@ class SnapshotBootTest {
                 snapshotFile.resolveSibling("00000000000fffff.snap.db"),
                 new byte[100]); // snapshot file that the log does not refer to
         assertInstalled(storage);
+    }
+
+    @Test
+    void convertsAStoreWithAPendingSnapshotOnlyIfItsFileExists() throws IOException {
+        prepare("h2");
+        Path aside = Files.move(snapshotFile, work.resolve("aside"));
+        assertThatThrownBy(() -> start("bbolt"))
+                .hasMessageContainingAll("snapshot file doesn't exist", "set storage to h2");
+        Files.move(aside, snapshotFile);
+        assertInstalled("bbolt");
     }
 
     @ParameterizedTest
