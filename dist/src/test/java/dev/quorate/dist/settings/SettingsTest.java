@@ -351,6 +351,37 @@ class SettingsTest {
                 .hasMessageMatching("(?i).*(tlsinfo|transport-security).*");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        peer   | peer-client-cert-auth: false                        | ; use peer-transport-security.client-cert-auth
+        peer   | peer-client-cert-auth: true, client-cert-auth: true | ; use peer-transport-security.client-cert-auth
+        client | CA-File: a, trusted-ca-file: b                      | ; use client-transport-security.trusted-ca-file
+        client | crl-file: ""                                        | (line 1) is ignored
+        client | names: []                                           | (line 1) is ignored
+        """)
+    void warnsOfHarmlessKeysOfSecuritySections(String side, String keys, String end, @TempDir Path folder)
+            throws IOException {
+        assertThat(ofFile(folder, side + "-transport-security: {" + keys + "}").warnings())
+                .singleElement()
+                .asString()
+                .contains("is ignored")
+                .endsWith(end);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        peer   | peer-client-cert-auth: true                          | use peer-transport-security.client-cert-auth
+        peer   | peer-client-cert-auth: true, client-cert-auth: false | use peer-transport-security.client-cert-auth
+        peer   | peer-key-file: a, cert-file: b                       | use peer-transport-security.key-file
+        client | ca-file: a, trusted-ca-file: ""                      | use client-transport-security.trusted-ca-file
+        client | trusted-ca: a, trusted-ca-file: b                    | trusted-ca-file, in the section client-
+        """)
+    void namesTheRightKeyOfASecuritySection(String side, String keys, String advice, @TempDir Path folder) {
+        assertThatThrownBy(() -> ofFile(folder, side + "-transport-security: {" + keys + "}"))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining(advice);
+    }
+
     @Test
     void warnsOfDeprecatedSettingsLikeEtcd() {
         Settings settings = of(Map.of("max-snapshots", "5", "v2-deprecation", "gone"), Map.of());

@@ -17,18 +17,22 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 
 /** Finds the declared settings in a configuration file. The case of keys is ignored, as in etcd. */
 @API(status = API.Status.INTERNAL)
 public final class FileSettings {
-    /** Sections whose unknown keys are errors, because ignoring them could disable TLS or client authentication. */
+    /** Sections in which ignoring an unknown key could disable TLS or client authentication. */
     private static final Set<String> SECURITY_SECTIONS =
             Set.of("client-transport-security", "peer-transport-security", "clienttlsinfo", "peertlsinfo");
+
+    private static final Set<Object> NOTHING = Set.of(false, "", List.of(), Map.of());
 
     private final Map<String, Setting> byKey = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final Map<String, Integer> lines = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final Map<String, String> values = new LinkedHashMap<>();
+    private final Map<String, Object> unknownSecurityKeys = new LinkedHashMap<>();
     private final Declarations declared;
     private final List<String> warnings;
 
@@ -55,6 +59,7 @@ public final class FileSettings {
             warnings.add("the configuration file " + file + " has no settings; all have their default values");
         }
         found.addTree("", entries);
+        found.unknownSecurityKeys.forEach(found::ignoreIfHarmless);
         if (found.lines.containsKey(DatabaseFlags.URL) && !found.values.containsKey(DatabaseFlags.URL)) {
             warnings.add(DatabaseFlags.URL + " in the configuration file" + found.place(DatabaseFlags.URL)
                     + " is ignored because it is empty; without a database, the log is in Raft");
@@ -95,16 +100,41 @@ public final class FileSettings {
                 values.put(setting.name(), checked(setting, ConfigFile.textOf(setting, value, place(setting.key()))));
             } else if (SECURITY_SECTIONS.contains(
                     section.toLowerCase(Locale.ROOT).replace(".", ""))) {
-                throw new InvalidSettingException("unknown key " + key + " in the configuration file" + place(key));
+                unknownSecurityKeys.put(key, value);
             } else if (value instanceof Map<?, ?> nested) {
                 addTree(key + ".", nested);
             } else if (SECURITY_SECTIONS.contains(key.toLowerCase(Locale.ROOT))) {
                 throw new InvalidSettingException(key + " in the configuration file must be a section");
             } else { // etcd ignores it, so files with keys of other versions must start
-                warnings.add("unknown key " + SecretFlags.hideDatabaseUrls(key) + " in the configuration file"
-                        + place(key) + " is ignored" + declared.adviceFor(key));
+                warnings.add(unknown(key) + " is ignored" + declared.adviceFor(key));
             }
         });
+    }
+
+    /** Warns of an unknown key of a security section if it asks for nothing, or its successor is in use. */
+    private void ignoreIfHarmless(String key, Object value) {
+        String lower = key.toLowerCase(Locale.ROOT);
+        String section = lower.startsWith("peer") ? "peer-transport-security." : "client-transport-security.";
+        String name = lower.substring(lower.indexOf('.') + 1).replaceFirst("^peer-", "");
+        Setting successor = byKey.get(section + (name.equals("ca-file") ? "trusted-ca-file" : name));
+        boolean replaced =
+                successor != null && !Set.of("", "false").contains(values.getOrDefault(successor.name(), ""));
+        String advice = successor != null ? "; use " + successor.key() : "; the keys are " + keysOf(section);
+        if (!replaced && !NOTHING.contains(value)) {
+            throw new InvalidSettingException(unknown(key) + advice);
+        }
+        warnings.add(unknown(key) + " is ignored" + (successor == null ? "" : advice));
+    }
+
+    private String keysOf(String section) {
+        return byKey.keySet().stream()
+                .filter(key -> key.startsWith(section))
+                .map(key -> key.substring(section.length()))
+                .collect(Collectors.joining(", ", "", ", in the section " + section.replace(".", "")));
+    }
+
+    private String unknown(String key) {
+        return "unknown key " + SecretFlags.hideDatabaseUrls(key) + " in the configuration file" + place(key);
     }
 
     private String place(String key) {

@@ -53,7 +53,7 @@ public final class TextSettings {
 
     /**
      * Reads a configuration file of the server. This requires {@code org.snakeyaml:snakeyaml-engine} on the class path.
-     * As in etcd, unknown keys are ignored with a warning, except in the sections of TLS.
+     * As in etcd, unknown keys are ignored with a warning, unless that could weaken TLS.
      *
      * @throws InvalidSettingException if the file cannot be read, or a value is malformed
      */
