@@ -3,6 +3,7 @@ package dev.quorate.tests.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.Quorate;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
@@ -39,6 +40,20 @@ class EmbeddedDataDirTest {
         }
         try (EmbeddedMember member = EmbeddedMember.on(work).start()) {
             assertThat(member.kv().range(RangeRequest.of(KEY)).join().kvs()).hasSize(1);
+        }
+    }
+
+    @Test
+    void convertsToTheEngineOfAUrlButNotToTheDefault() {
+        try (Quorate store = Quorate.open("file:" + work)) {
+            store.put("key", "kept");
+        }
+        for (String query : List.of("?storage=bbolt", "")) {
+            try (Quorate store = Quorate.open("file:" + work + query)) {
+                assertThat(store.get("key")).isPresent();
+            }
+            assertThat(work.resolve("member/snap/db")).exists();
+            assertThat(work.resolve("member/store-h2")).doesNotExist();
         }
     }
 
