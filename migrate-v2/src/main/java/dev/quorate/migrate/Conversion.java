@@ -4,6 +4,7 @@ package dev.quorate.migrate;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.migrate.Differences.Kind;
 import dev.quorate.migrate.MigrationReport.Omitted;
 import dev.quorate.migrate.member.MemberLog;
 import dev.quorate.migrate.store.V2Node;
@@ -32,12 +33,18 @@ final class Conversion {
     private final Set<Long> leases;
     private final V2Users users;
     private final List<Omitted> omitted = new ArrayList<>();
+    private final Differences differences = new Differences();
 
-    /** Settings that the result depends on. */
+    /**
+     * Settings that the result depends on.
+     *
+     * @param mayOpen whether the result may lack the authentication of the v2 store
+     */
     record Settings(
             Bytes prefix,
             TtlMode ttl,
             boolean auth,
+            boolean mayOpen,
             boolean hidden,
             @Nullable Transformer transformer) {
         /**
@@ -59,7 +66,8 @@ final class Conversion {
     /**
      * Fills a store.
      *
-     * @throws IllegalArgumentException if the v2 data would replace data of the v3 API
+     * @throws IllegalArgumentException if the v2 data would replace data of the v3 API or lose its protection, or if
+     *     the prefix selects no key
      */
     Conversion(MemberLog log, Settings settings, ImportedStore store, Clock clock, LongConsumer progress)
             throws IOException {
@@ -71,11 +79,13 @@ final class Conversion {
         leases = new HashSet<>(before.leases());
         keys = new NewKeys(before);
         V2Store v2 = log.member().store();
-        VisibleNodes nodes = new VisibleNodes(settings.prefix(), settings.ttl(), settings.hidden());
-        V2Node root = v2.find(V2Store.KEYS);
-        if (root != null) {
-            nodes.add(root);
+        users = new V2Users(v2, new HashSet<>(before.users()), new HashSet<>(before.roles()));
+        if (users.authEnabled() && !before.authEnabled() && !settings.auth() && !settings.mayOpen()) {
+            throw new IllegalArgumentException("the v2 store has authentication enabled, and the result would be open"
+                    + " to every client; nothing was changed. Add --with-auth to keep authentication, users and roles,"
+                    + " or --with-auth=false to migrate without them");
         }
+        VisibleNodes nodes = select(v2);
         Transformer transformer = settings.transformer();
         if (transformer == null) {
             Leases granted = new Leases(store, leases, clock.wallMillis() * NANOS_PER_MILLI);
@@ -87,8 +97,31 @@ final class Conversion {
         });
         keys.writeTo(store, settings.transformer() != null);
         omitted.addAll(nodes.omitted());
-        users = new V2Users(v2, new HashSet<>(before.users()), new HashSet<>(before.roles()));
         omitted.addAll(users.migrate(settings.auth(), store));
+        omitted.forEach(differences::add);
+        differences.add(Kind.RENUMBERED, keys.renumbered());
+        if (before.authEnabled() || users.authEnabled()) {
+            boolean closed = before.authEnabled() || settings.auth();
+            differences.add(closed ? Kind.CLOSED : Kind.OPEN, keys.count() + (before.authEnabled() ? 0 : v3Keys));
+        }
+    }
+
+    private VisibleNodes select(V2Store v2) {
+        VisibleNodes nodes = new VisibleNodes(settings.prefix(), settings.ttl(), settings.hidden(), differences);
+        V2Node root = v2.find(V2Store.KEYS);
+        if (root != null) {
+            nodes.add(root);
+        }
+        if (settings.prefix().length() > 1 && nodes.selected().stream().allMatch(V2Node::isDirectory)) {
+            throw new IllegalArgumentException("the prefix " + settings.prefix().toUtf8()
+                    + " matches no key to migrate; nothing was changed. A prefix has no wildcards, hidden keys need"
+                    + " --with-hidden, and --ttl=drop leaves out keys with a TTL");
+        }
+        return nodes;
+    }
+
+    Differences differences() {
+        return differences;
     }
 
     long clusterId() {

@@ -25,14 +25,20 @@ final class Leases {
         this.nowNanos = nowNanos;
     }
 
-    /** Returns the id of the lease of a file; 0 if it does not expire. */
-    long grant(V2Node file) {
+    /** Returns the time at which a file expires, in nanoseconds; 0 if it does not. */
+    static long expiry(V2Node file) {
         long expiry = 0;
         for (V2Node node = file; node != null; node = node.parent()) {
             if (node.expiryNanos() != 0 && (expiry == 0 || node.expiryNanos() < expiry)) {
                 expiry = node.expiryNanos();
             }
         }
+        return expiry;
+    }
+
+    /** Returns the id of the lease of a file; 0 if it does not expire. */
+    long grant(V2Node file) {
+        long expiry = expiry(file);
         if (expiry == 0) {
             return 0;
         }

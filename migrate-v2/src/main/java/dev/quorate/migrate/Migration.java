@@ -36,7 +36,9 @@ public final class Migration {
     private TtlMode ttl = TtlMode.KEEP;
     private Bytes prefix = Bytes.EMPTY;
     private boolean auth;
+    private boolean mayOpen;
     private boolean hidden;
+    private Differences differences = new Differences();
 
     private Migration(Path source, Clock clock) {
         this.source = source;
@@ -107,12 +109,14 @@ public final class Migration {
     }
 
     /**
-     * Sets whether users and roles are migrated.
+     * Sets whether users and roles are migrated, and with them the authentication of the v2 store. If only the v2 store
+     * has authentication enabled, the migration is refused without a call of this method.
      *
-     * @param withAuth whether to migrate them
+     * @param withAuth whether to migrate them; false accepts a result that is open to every client
      */
     public Migration auth(boolean withAuth) {
         auth = withAuth;
+        mayOpen = !withAuth;
         return this;
     }
 
@@ -127,8 +131,8 @@ public final class Migration {
      *
      * @param progress receives the number of migrated keys periodically
      * @throws dev.quorate.migrate.member.DamagedDataException if the data is incomplete
-     * @throws IllegalArgumentException if there is no member, if it runs, if its version has no v2 data, or if v2 data
-     *     would replace v3 data
+     * @throws IllegalArgumentException if there is no member, if it runs, if its version has no v2 data, if v2 data
+     *     would replace v3 data, if the prefix selects no key, or if {@link #auth} must be set
      * @throws IOException if the transformer fails
      */
     public MigrationReport run(LongConsumer progress) throws IOException {
@@ -142,6 +146,7 @@ public final class Migration {
         try (MemberImport made =
                 MemberImport.create(destination(), storage, old.end().index())) {
             Conversion conversion = new Conversion(old, settings(), made.store(), clock, progress);
+            differences = conversion.differences();
             MemberImport.Identity identity = new MemberImport.Identity(
                     member.memberId(), conversion.clusterId(), member.members(), member.removed());
             return made.finish(identity, old.end(), content -> {
@@ -167,8 +172,16 @@ public final class Migration {
     public MigrationResult resultOfDryRun(LongConsumer progress) throws IOException {
         MemberLog old = read();
         try (ImportedStore store = ImportedStore.inMemory()) {
-            return new Conversion(old, settings(), store, clock, progress).compare(store.content());
+            Conversion conversion = new Conversion(old, settings(), store, clock, progress);
+            differences = conversion.differences();
+            return conversion.compare(store.content());
         }
+    }
+
+    /** Returns what the result of the last run or dry run lacks or changes. */
+    @API(status = API.Status.INTERNAL)
+    public Differences differences() {
+        return differences;
     }
 
     /**
@@ -210,6 +223,6 @@ public final class Migration {
     }
 
     private Conversion.Settings settings() {
-        return new Conversion.Settings(prefix, ttl, auth, hidden, transformer);
+        return new Conversion.Settings(prefix, ttl, auth, mayOpen, hidden, transformer);
     }
 }

@@ -55,6 +55,11 @@ final class NewKeys {
                 key.lease());
     }
 
+    /** Returns the number of keys whose revisions differ from their indexes in the v2 store. */
+    long renumbered() {
+        return offset == 0 ? 0 : count();
+    }
+
     /** Returns the number of keys that were added, including those that the v3 store has already. */
     long count() {
         return added.size() + (long) shared.size() + conflicts.size();

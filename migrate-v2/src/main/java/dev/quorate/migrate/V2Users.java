@@ -64,18 +64,25 @@ record V2Users(V2Store store, Set<String> userNames, Set<String> roleNames) {
             if (roleNames.add(ROOT)) {
                 target.role(ROOT, List.of()); // needs no permissions
             }
-            V2Node enabled = store.find("/2/enabled");
-            if (enabled != null && enabled.value().equals(Bytes.utf8("true"))) {
+            if (authEnabled()) {
                 target.enableAuth();
             }
+        } else if (wanted && authEnabled()) {
+            throw new IllegalArgumentException("the v2 store has authentication enabled, but no user root, which v3"
+                    + " requires: add that user with etcd, or migrate with --with-auth=false");
         }
         return omitted;
+    }
+
+    boolean authEnabled() {
+        V2Node enabled = store.find("/2/enabled");
+        return enabled != null && enabled.value().equals(Bytes.utf8("true"));
     }
 
     private static void add(String kind, String name, Set<String> names) {
         if (!names.add(name)) {
             throw new IllegalArgumentException("the " + kind + " \"" + name + "\" exists in the v2 and the v3 store:"
-                    + " delete one of them with etcd, or migrate without --with-auth");
+                    + " delete one of them with etcd, or migrate with --with-auth=false");
         }
     }
 

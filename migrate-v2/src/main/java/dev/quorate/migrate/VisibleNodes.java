@@ -2,6 +2,7 @@
 package dev.quorate.migrate;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.migrate.Differences.Kind;
 import dev.quorate.migrate.MigrationReport.Omitted;
 import dev.quorate.migrate.MigrationReport.Reason;
 import dev.quorate.migrate.store.RawText;
@@ -17,6 +18,7 @@ final class VisibleNodes {
     private final String prefix;
     private final TtlMode ttl;
     private final boolean withHidden;
+    private final Differences differences;
     private final List<V2Node> selected = new ArrayList<>();
     private final List<Omitted> omitted = new ArrayList<>();
 
@@ -26,8 +28,10 @@ final class VisibleNodes {
      * @param prefix prefix of the keys to migrate, empty for all keys
      * @param ttl treatment of nodes with a TTL
      * @param withHidden whether to select the nodes that a listing omits
+     * @param differences receives the keys that are outside the prefix, or that change
      */
-    VisibleNodes(Bytes prefix, TtlMode ttl, boolean withHidden) {
+    VisibleNodes(Bytes prefix, TtlMode ttl, boolean withHidden, Differences differences) {
+        this.differences = differences;
         this.withHidden = withHidden;
         this.prefix = RawText.of(prefix);
         this.ttl = ttl;
@@ -42,6 +46,7 @@ final class VisibleNodes {
             String key = node.path().substring(V2Store.KEYS.length());
             boolean wanted = node.isDirectory() ? overlaps(key + "/") : key.startsWith(prefix);
             if (!wanted) {
+                noteOutside(node);
                 continue;
             }
             if (node.isHidden() && !withHidden) {
@@ -52,6 +57,9 @@ final class VisibleNodes {
                 omit(Reason.TTL, key);
             } else {
                 selected.add(node);
+                if (!node.isDirectory()) {
+                    noteChanges(node);
+                }
                 if (node.isDirectory() && children.isEmpty() && node != directory) {
                     omit(Reason.EMPTY_DIRECTORY, key);
                 }
@@ -60,6 +68,32 @@ final class VisibleNodes {
                 pending.push(children.get(i));
             }
         }
+    }
+
+    private void noteOutside(V2Node top) {
+        Deque<V2Node> pending = new ArrayDeque<>(List.of(top));
+        while (!pending.isEmpty()) {
+            V2Node node = pending.pop();
+            pending.addAll(node.list());
+            if (!node.isDirectory()) {
+                differences.add(Kind.OUTSIDE, name(node));
+            }
+        }
+    }
+
+    private void noteChanges(V2Node file) {
+        String name = name(file);
+        if (ttl != TtlMode.LEASE && Leases.expiry(file) != 0) {
+            differences.add(Kind.PERMANENT, name);
+        }
+        if (!RawText.ofUtf8(V2Store.KEYS + name).equals(file.path())
+                || !RawText.valid(file.value()).equals(file.value())) {
+            differences.add(Kind.REPLACED, name);
+        }
+    }
+
+    private static String name(V2Node node) {
+        return RawText.toBytes(node.path().substring(V2Store.KEYS.length())).toUtf8();
     }
 
     private boolean overlaps(String directory) {

@@ -155,6 +155,37 @@ final class MigrationTest {
                 .containsExactly("/dir/a/b", "/dir/a/c");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/dir/*", "/bare", "/_hidden"})
+    void refusesAPrefixThatSelectsNoKey(String prefix) throws IOException {
+        RecordedMember.unpack("log", folder);
+        Map<String, Bytes> before = files(folder);
+
+        assertThatThrownBy(() -> Migration.of(folder, RecordedMember.CLOCK)
+                        .prefix(Bytes.utf8(prefix))
+                        .run(keys -> {}))
+                .hasMessageContaining("matches no key to migrate");
+
+        assertThat(files(folder)).isEqualTo(before);
+    }
+
+    @Test
+    void warnsOfEachPropertyThatTheResultLacks() throws IOException {
+        RecordedMember.unpack("log", folder);
+        Migration migration = Migration.of(folder, RecordedMember.CLOCK);
+
+        migration.dryRun(keys -> {});
+        assertThat(String.join("\n", migration.differences().warnings(Bytes::toUtf8)))
+                .contains("users left out: 2 (root, u1); they cannot log in; --with-auth")
+                .contains("roles left out: 1", "directories left out: 2 (/_hidden, /seen/_h)", "not UTF-8: ")
+                .contains("lose their TTL: 3 (/ttl/long, /ttl/refresh, /ttldir/in); they never expire; --ttl=lease");
+
+        migration.auth(true).hidden(true).ttl(TtlMode.LEASE).dryRun(keys -> {});
+        assertThat(migration.differences().warnings(Bytes::toUtf8))
+                .hasSize(2)
+                .allMatch(line -> line.endsWith("no flag keeps them"));
+    }
+
     @Test
     void changesNothingInADryRun() throws IOException {
         RecordedMember.unpack("log", folder);

@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
@@ -199,6 +200,21 @@ final class KvTarget implements LiveTarget {
     @Override
     public @Nullable Job job() {
         return saved;
+    }
+
+    @Override
+    public boolean authEnabled() {
+        try {
+            return client.auth(Auth::status).enabled();
+        } catch (EtcdException e) {
+            if (e.is(EtcdError.PERMISSION_DENIED)) {
+                return true; // only root may ask
+            }
+            if (e.code() == StatusCode.UNIMPLEMENTED) {
+                return false; // etcd 3.4 cannot say
+            }
+            throw e;
+        }
     }
 
     @Override

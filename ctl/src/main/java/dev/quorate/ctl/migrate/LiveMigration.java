@@ -10,6 +10,8 @@ import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.session.Session;
+import dev.quorate.ctl.text.Quoted;
+import dev.quorate.migrate.Differences;
 import dev.quorate.migrate.MigrationReport.Reason;
 import dev.quorate.migrate.TtlMode;
 import dev.quorate.migrate.live.LiveCopy;
@@ -50,8 +52,12 @@ public final class LiveMigration {
                 arguments.texts("from").stream().map(LiveMigration::url).toList();
         SSLContext tls = SourceTls.context(arguments, endpoints);
         Bytes prefix = arguments.bytes("prefix").isEmpty() ? ALL : arguments.bytes("prefix");
-        KvTarget target = new KvTarget(calls(Session.of(arguments, console)), console, prefix);
+        Session session = Session.of(arguments, console);
+        KvTarget target = new KvTarget(calls(session), console, prefix);
         LiveCopy copy = new LiveCopy(endpoints, tls, target, prefix, ttl);
+        if (arguments.isSet("with-auth")) { // true was refused above
+            copy.withoutAuth();
+        }
         target.load();
         Job saved = target.job();
         if (saved != null && saved.ttl() != ttl) {
@@ -63,7 +69,13 @@ public final class LiveMigration {
         String file = arguments.text("report");
         boolean dry = arguments.bool("dry-run");
         LiveReport report = perform(copy, endpoints, dry, console);
-        summarize(report, dry, console);
+        summarize(report, copy.differences(), dry, console);
+        if (!dry) {
+            console.err()
+                    .println("the keys are in the cluster at " + String.join(",", session.endpoints())
+                            + "; to go back, use the old cluster, which is unchanged and gets no later writes")
+                    .flush();
+        }
         if (!file.isEmpty()) {
             write(report, Path.of(file));
         }
@@ -168,7 +180,7 @@ public final class LiveMigration {
     }
 
     /** Prints the counts on standard error, like the migration of a data directory. */
-    private static void summarize(LiveReport report, boolean dry, Console console) {
+    private static void summarize(LiveReport report, Differences differences, boolean dry, Console console) {
         console.err()
                 .println(
                         dry
@@ -176,27 +188,11 @@ public final class LiveMigration {
                                         + "; would store " + report.stored() + " and delete " + report.deleted()
                                 : "compared " + report.keys() + " keys and their values: source and target are equal;"
                                         + " stored " + report.stored() + ", deleted " + report.deleted());
-        List<String> omitted = new ArrayList<>();
-        for (Reason reason : Reason.values()) {
-            long count = report.omitted().stream()
-                    .filter(each -> each.reason() == reason)
-                    .count();
-            if (count > 0) {
-                omitted.add(reason.text() + " " + count);
-            }
-        }
-        if (!omitted.isEmpty()) {
-            console.err().println("not migrated: " + String.join(", ", omitted) + " (--report lists them)");
-        }
+        differences.warnings(Quoted::key).forEach(console.err()::println);
         console.err()
-                .println("a live copy omits hidden keys (_name), which the v2 API does not list, and users, roles"
-                        + " and keys of the v3 API");
-        if (!report.replaced().isEmpty()) {
-            console.err()
-                    .println("warning: " + report.replaced().size() + " keys contain U+FFFD, which the v2 API sends in"
-                            + " place of bytes that are not UTF-8 (--report lists them)");
-        }
-        console.err().flush();
+                .println("a live copy omits hidden keys (_name), users, roles and keys of the v3 API, and cannot count"
+                        + " them; a migration with --data-dir, --with-hidden and --with-auth keeps them")
+                .flush();
     }
 
     private static void write(LiveReport report, Path file) throws IOException {

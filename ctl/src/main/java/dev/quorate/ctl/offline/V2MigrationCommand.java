@@ -11,10 +11,10 @@ import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.migrate.LiveMigration;
 import dev.quorate.ctl.text.Quoted;
+import dev.quorate.migrate.Differences;
 import dev.quorate.migrate.Migration;
 import dev.quorate.migrate.MigrationReport;
 import dev.quorate.migrate.MigrationReport.Omitted;
-import dev.quorate.migrate.MigrationReport.Reason;
 import dev.quorate.migrate.MigrationResult;
 import dev.quorate.migrate.ProgramTransformer;
 import dev.quorate.migrate.TtlMode;
@@ -22,7 +22,6 @@ import dev.quorate.server.datadir.DataDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** {@code migrate}: converts the keys of etcd's v2 API. */
@@ -52,7 +51,9 @@ final class V2MigrationCommand {
                                 "keep",
                                 "what to do with keys that have a TTL: keep (without the TTL), lease or drop"),
                         Flag.string("prefix", "", "migrate only keys with this prefix"),
-                        Flag.bool("with-auth", "also migrate v2 users and roles"),
+                        Flag.bool(
+                                "with-auth",
+                                "keep v2 authentication, users and roles; =false lets a protected store become open"),
                         Flag.bool("with-hidden", "also migrate hidden keys and directories, whose names begin with _"),
                         Flag.strings("from", "", "client URLs of a running v2 cluster to copy from"),
                         Flag.string("from-cacert", "", "CA bundle for verifying the certificates of the v2 cluster"),
@@ -89,7 +90,8 @@ final class V2MigrationCommand {
                     : migration.resultOfRun(keys -> progress.update(keys, 0));
             progress.end();
             console.out().println(result.report().keys() == 0 ? "no v2 keys to migrate" : "finished transforming keys");
-            summarize(result, arguments, console);
+            summarize(result, migration.differences(), arguments, console);
+            console.err().println(destination(Path.of(dataDir).toAbsolutePath(), arguments));
             writeReport(result.report().omitted(), arguments);
         });
     }
@@ -139,8 +141,10 @@ final class V2MigrationCommand {
                 .storage(arguments.text("storage"))
                 .ttl(ttl(arguments))
                 .prefix(arguments.bytes("prefix"))
-                .auth(arguments.bool("with-auth"))
                 .hidden(arguments.bool("with-hidden"));
+        if (arguments.isSet("with-auth")) {
+            migration.auth(arguments.bool("with-auth"));
+        }
         if (!arguments.text("wal-dir").isEmpty()) {
             migration.walDir(Path.of(arguments.text("wal-dir")));
         }
@@ -189,8 +193,25 @@ final class V2MigrationCommand {
         }
     }
 
+    /** Says where the data is, and how to get a different result. */
+    private static String destination(Path source, Arguments arguments) {
+        boolean inPlace = arguments.text("to").isEmpty();
+        Path member = (inPlace ? source : Path.of(arguments.text("to")).toAbsolutePath()).resolve("member");
+        String store = "the new " + arguments.text("storage") + " store ";
+        if (arguments.bool("dry-run")) {
+            return store + "would be in " + member + "; --report=FILE lists the names of omitted data";
+        }
+        Path kept = DataDir.keptMember(source);
+        return store + "is in " + member + "\nto go back, or before a run with other flags: stop the member, "
+                + (inPlace
+                        ? "delete " + member + " and rename " + kept + " to " + member
+                        : "delete " + member + " and use " + source + ", which is unchanged")
+                + "; that discards all writes since this migration";
+    }
+
     /** Prints the result on standard error, since standard output has only what etcdctl prints. */
-    private static void summarize(MigrationResult result, Arguments arguments, Console console) {
+    private static void summarize(
+            MigrationResult result, Differences differences, Arguments arguments, Console console) {
         MigrationReport report = result.report();
         MigrationResult.Counts counts = result.counts();
         console.err()
@@ -203,23 +224,7 @@ final class V2MigrationCommand {
         console.err()
                 .println("cluster " + Long.toHexString(result.clusterId()) + ", log index " + result.logIndex()
                         + ", hash " + result.hash());
-        List<String> omitted = new ArrayList<>();
-        for (Reason reason : Reason.values()) {
-            if (report.count(reason) > 0) {
-                omitted.add(reason.text() + " " + report.count(reason));
-            }
-        }
-        if (!omitted.isEmpty()) {
-            console.err().println("not migrated: " + String.join(", ", omitted) + " (--report lists them)");
-        }
-        if (arguments.bytes("prefix").length() > 1) {
-            console.err()
-                    .println("warning: v2 keys without the prefix " + arguments.text("prefix")
-                            + " are only in the old data");
-        }
-        if (report.count(Reason.HIDDEN) > 0) {
-            console.err().println("warning: hidden keys are only in the old data; --with-hidden migrates them");
-        }
+        differences.warnings(Quoted::key).forEach(console.err()::println);
         if (result.unconfirmedEntries() > 0) {
             console.err()
                     .println("warning: the cluster may not have accepted the last " + result.unconfirmedEntries()

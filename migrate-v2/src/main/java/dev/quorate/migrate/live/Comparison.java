@@ -2,6 +2,8 @@
 package dev.quorate.migrate.live;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.migrate.Differences;
+import dev.quorate.migrate.Differences.Kind;
 import dev.quorate.migrate.MigrationReport.Omitted;
 import dev.quorate.migrate.MigrationReport.Reason;
 import dev.quorate.migrate.live.CopiedKeys.Content;
@@ -38,6 +40,8 @@ final class Comparison implements V2Cluster.Listing {
     private final List<Omitted> omitted = new ArrayList<>();
     private final List<String> replaced = new ArrayList<>();
     private final List<Put> batch = new ArrayList<>();
+    private long outside;
+    private long withTtl;
     private long batchBytes;
     private long changed;
     private boolean hasOldMatch;
@@ -72,13 +76,18 @@ final class Comparison implements V2Cluster.Listing {
     public void file(LiveNode file) {
         Bytes key = file.key();
         Bytes value = file.value();
-        if (value == null || file.isHidden() || !key.startsWith(prefix)) {
+        if (value == null || file.isHidden()) {
+            return;
+        }
+        if (!key.startsWith(prefix)) {
+            outside++;
             return;
         }
         if (!selection.test(file)) {
             omitted.add(new Omitted(Reason.TTL, key.toUtf8()));
             return;
         }
+        withTtl += file.ttlSeconds() > 0 ? 1 : 0;
         Content wanted = Content.of(value, withLeases && file.ttlSeconds() > 0);
         if (listed.put(key, wanted) != null) {
             throw new IllegalArgumentException("the source lists the key " + key.toUtf8()
@@ -110,6 +119,18 @@ final class Comparison implements V2Cluster.Listing {
         if (empty && directory.key().concat(Bytes.utf8("/")).startsWith(prefix)) {
             omitted.add(new Omitted(Reason.EMPTY_DIRECTORY, directory.key().toUtf8()));
         }
+    }
+
+    /** Returns what a copy of this listing lacks or changes. */
+    Differences differences(boolean keepsTtls, boolean losesAuth) {
+        Differences differences = new Differences();
+        omitted.forEach(differences::add);
+        replaced.forEach(key -> differences.add(Kind.REPLACED, key));
+        differences.add(Kind.OUTSIDE, outside);
+        differences.add(Kind.PERMANENT, keepsTtls ? 0 : withTtl);
+        differences.add(Kind.OPEN_COPY, losesAuth ? listed.size() : 0);
+        differences.add(Kind.RENUMBERED, listed.size());
+        return differences;
     }
 
     /** Returns the bytes of a put in a request. The key counts twice, since a target may also use it in a condition. */

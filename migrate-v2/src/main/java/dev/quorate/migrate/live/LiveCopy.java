@@ -2,6 +2,7 @@
 package dev.quorate.migrate.live;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.migrate.Differences;
 import dev.quorate.migrate.TtlMode;
 import dev.quorate.migrate.live.LiveTarget.Job;
 import dev.quorate.migrate.live.LiveTarget.Put;
@@ -54,6 +55,9 @@ public final class LiveCopy {
     private final CountDownLatch stop = new CountDownLatch(1);
     private volatile @Nullable IOException failure;
     private @Nullable LiveReport report;
+    private Differences differences = new Differences();
+    private boolean mayOpen;
+    private boolean losesAuth;
     private ObjLongConsumer<String> listed = (phase, keys) -> {};
 
     /** Directories with a TTL. The event of a file does not show the TTL of a directory above it. */
@@ -106,6 +110,20 @@ public final class LiveCopy {
         listed = listener;
     }
 
+    /**
+     * Accepts a target without authentication for a source that has it. Such a copy is otherwise refused, because it
+     * carries no users.
+     */
+    public void withoutAuth() {
+        mayOpen = true;
+    }
+
+    /** Returns what the result of {@link #run} or {@link #dryRun} lacks or changes, as far as listings show it. */
+    @API(status = API.Status.INTERNAL)
+    public Differences differences() {
+        return differences;
+    }
+
     /** Ends the copy after a last comparison. Thread-safe. */
     public void stop() {
         stop.countDown();
@@ -120,6 +138,7 @@ public final class LiveCopy {
      */
     public LiveReport dryRun() throws IOException {
         Comparison planned = check();
+        differences = planned.differences(ttl == TtlMode.LEASE, losesAuth);
         return planned.report(planned.changed(), planned.surplus().size());
     }
 
@@ -128,8 +147,8 @@ public final class LiveCopy {
      *
      * @param progress receives the index of the copy after the first listing and after each event
      * @return the index of the source that the copy has reached
-     * @throws IllegalArgumentException if the target has other keys, belongs to another job or does not accept a key;
-     *     nothing was written then
+     * @throws IllegalArgumentException if the target has other keys, belongs to another job, does not accept a key or
+     *     lacks the authentication of the source; nothing was written then
      * @throws IllegalStateException if the source was replaced or the target was changed during the copy
      * @throws IOException if no endpoint answers
      * @throws InterruptedException if the thread is interrupted
@@ -155,6 +174,7 @@ public final class LiveCopy {
             }
             Comparison last = synchronize(ttl == TtlMode.LEASE);
             last.verify(target);
+            differences = last.differences(ttl == TtlMode.LEASE, losesAuth);
             report = last.report(copied.stored(), copied.deleted());
             return position;
         } finally {
@@ -176,6 +196,12 @@ public final class LiveCopy {
 
     /** Compares source and target without writing, and sets the position at which the copy continues. */
     private Comparison check() throws IOException {
+        losesAuth = source.authEnabled() && !target.authEnabled();
+        if (losesAuth && !mayOpen) {
+            throw new IllegalArgumentException("the source has authentication enabled, and the copy would be open to"
+                    + " every client; nothing was changed. A live copy carries no users: enable authentication in the"
+                    + " new cluster and give --user, or add --with-auth=false to copy without it");
+        }
         position = target.position();
         Job saved = target.job();
         copied.load();

@@ -50,6 +50,11 @@ public interface LiveTarget {
         return null;
     }
 
+    /** Returns whether the target refuses anonymous clients; false by default. */
+    default boolean authEnabled() {
+        return false;
+    }
+
     /**
      * Sets the job to store with each later position, and checks that the target would accept a transaction. Changes
      * nothing. By default, does nothing.

@@ -60,6 +60,7 @@ public final class V2Client {
         private final Bytes key;
         private final Map<String, Bytes> query = new LinkedHashMap<>();
         private final Map<String, Bytes> form = new LinkedHashMap<>();
+        private String root = "/v2/keys";
         private int limitMillis;
 
         /**
@@ -71,6 +72,13 @@ public final class V2Client {
         public Request(String method, Bytes key) {
             this.method = method;
             this.key = key;
+        }
+
+        /** Returns the request that asks whether authentication is enabled. */
+        static Request authStatus() {
+            Request request = new Request("GET", Bytes.utf8("enable"));
+            request.root = "/v2/auth";
+            return request;
         }
 
         /** Sets a parameter of the URL. */
@@ -108,7 +116,7 @@ public final class V2Client {
                     .normalize()
                     .getRawPath()
                     .replaceFirst("^(/\\.\\.(?=/|$))+", "");
-            return "/v2/keys" + path + (query.isEmpty() ? "" : "?" + encode(query));
+            return root + path + (query.isEmpty() ? "" : "?" + encode(query));
         }
     }
 

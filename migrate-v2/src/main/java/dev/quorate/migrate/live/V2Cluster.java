@@ -40,6 +40,7 @@ final class V2Cluster {
     private static final String NO_V2_API = "the server does not speak the v2 API (it needs --enable-v2)";
     private static final int EVENT_INDEX_CLEARED = 401;
     private static final int KEY_NOT_FOUND = 100;
+    private static final int STATUS_BYTES_MAX = 1024;
 
     private final V2Client client;
     private volatile @Nullable String cluster;
@@ -69,6 +70,17 @@ final class V2Cluster {
         } else if (!id.equals(cluster)) {
             throw new IOException("the server belongs to the cluster " + id + ", not to " + cluster);
         }
+    }
+
+    /** Returns false if the cluster says that authentication is disabled, or has no such feature. */
+    boolean authEnabled() throws IOException {
+        return client.send(V2Client.Request.authStatus().limit(SILENCE_MAX), (status, headers, in) -> {
+            if (status >= 500) {
+                throw new IOException("HTTP status " + status + " for /v2/auth/enable");
+            }
+            String body = Bytes.wrap(in.readNBytes(STATUS_BYTES_MAX)).toUtf8();
+            return status != 404 && !(status == 200 && body.matches("(?s).*\"enabled\"\\s*:\\s*false.*"));
+        });
     }
 
     private static V2Client.Request request() {

@@ -25,12 +25,14 @@ public final class StoreContent {
     private final Set<Long> leases;
     private final Set<String> users;
     private final Set<String> roles;
+    private final boolean authEnabled;
 
     private StoreContent(StorageEngine engine) {
         keys = MvccStore.open(engine, LeaseAttachments.NONE);
         leases = names(engine, Buckets.LEASE, Buckets::longValue);
         users = names(engine, Buckets.AUTH_USERS, Bytes::toUtf8);
         roles = names(engine, Buckets.AUTH_ROLES, Bytes::toUtf8);
+        authEnabled = Bytes.wrap(new byte[] {1}).equals(engine.get(Buckets.AUTH, Buckets.AUTH_ENABLED));
     }
 
     static StoreContent of(StorageEngine engine) {
@@ -71,6 +73,11 @@ public final class StoreContent {
     /** Returns the ids of the leases. */
     public Set<Long> leases() {
         return leases;
+    }
+
+    /** Returns whether clients must log in. */
+    public boolean authEnabled() {
+        return authEnabled;
     }
 
     /** Returns the names of the users. */

@@ -121,7 +121,8 @@ class EtcdMigrationIT {
                 false);
         Options options = Options.of(random);
         try (MigratedCluster cluster = new MigratedCluster(work)) {
-            writeAndKill(etcd, cluster, history, random.nextInt(history.steps().size()));
+            writeAndKill(
+                    etcd, cluster, history, 1 + random.nextInt(history.steps().size() - 1));
             for (int member = 0; member < MigratedCluster.SIZE; member++) {
                 assertThat(new CommandLines(() -> {})
                                 .run("quoratectl migrate --data-dir DIR" + options.flags(), cluster.data(member)))
@@ -154,6 +155,7 @@ class EtcdMigrationIT {
             }
             for (int i = 0; i < history.steps().size(); i++) {
                 if (i == stopAt) {
+                    send(servers.get(0), "GET", "/v2/keys/?quorum=true", ""); // waits until it has a key
                     servers.get(0).stop();
                     send(servers.get(1), "GET", "/v2/keys/?quorum=true", ""); // waits for a leader
                 }

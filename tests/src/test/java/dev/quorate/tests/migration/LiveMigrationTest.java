@@ -243,7 +243,8 @@ class LiveMigrationTest {
                 .contains("missing");
 
         assertThat(copy("--ttl=drop", "--report=" + report))
-                .contains("not migrated: empty directory 1, ttl 1", "omits hidden keys", "1 keys contain U+FFFD");
+                .contains("empty directories left out: 1 (/empty)", "for their TTL: 1", "omits hidden keys")
+                .contains("not UTF-8: 1 (/binary)", "the keys are in the cluster at " + target.url());
 
         assertThat(Files.readString(report))
                 .startsWith("hidden\t")

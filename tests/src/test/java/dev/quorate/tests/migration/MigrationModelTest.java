@@ -134,7 +134,9 @@ class MigrationModelTest {
 
         String output = lines.run(command, data);
 
-        assertThat(output).isEqualTo(dry.replace("would migrate", "migrated"));
+        String destination = "(?s)the new bbolt store .*";
+        assertThat(output.replaceFirst(destination, ""))
+                .isEqualTo(dry.replaceFirst(destination, "").replace("would migrate", "migrated"));
         if (expected.isEmpty()) {
             tally.count(Check.REFUSED);
             assertThat(output).startsWith("1 ").contains("different values: [/top]");

@@ -128,11 +128,14 @@ class V2DataTest {
 
     @Test
     void warnsOfKeysOutsideThePrefix() throws IOException {
-        write(false);
+        V2History history = HISTORY.plus(set("/web/a", "1"), set("/web/sub/b", "2"));
+        EtcdFiles.single().write(data(), 0, history, Progress.inLog(history));
 
-        assertThat(lines.run(MIGRATE + " --prefix=/nte", data()))
+        assertThat(lines.run(MIGRATE + " --prefix=/net", data()))
                 .startsWith("0 ")
-                .contains("v2 keys without the prefix /nte are only in the old data");
+                .contains("keys outside the prefix: 2 (/web/a, /web/sub/b)", "not their v2 indexes: 1;")
+                .contains("the new bbolt store is in ", "before a run with other flags", "member.v2 to ")
+                .doesNotContain("--report");
     }
 
     @Test
@@ -157,6 +160,7 @@ class V2DataTest {
         "--no-ttl --ttl=lease, contradicts",
         "--ttl=lease --transformer=cat, no effect",
         "--prefix=net, begin with a slash",
+        "--prefix=/net/*, matches no key to migrate",
         "--report=DIR/missing/report, cannot write",
         "--dry-run --storage=memory, does not persist",
         "--dry-run --to=DIR, contains a member"

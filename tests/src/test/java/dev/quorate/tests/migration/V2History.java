@@ -22,6 +22,9 @@ record V2History(List<Step> steps) {
     /** A step with the number n has a TTL that ends n seconds after this time, in 2065. */
     static final long EXPIRY_NANOS = 3_000_000_000_000_000_000L;
 
+    /** Is never deleted, so that the prefix of a migration matches a key. */
+    private static final String FIRST = "/app-first";
+
     private static final List<String> FILES =
             List.of("/top", "/app/a", "/app/b", "/app/sub/c", "/app/_lock", "/web/a", "/web/ü", "/_etcd/a");
     private static final List<String> DIRECTORIES = List.of("/app", "/app/sub", "/web", "/empty");
@@ -78,7 +81,7 @@ record V2History(List<Step> steps) {
 
     /** Returns a history of the given kinds of steps. With {@code overlap}, both APIs also write the key /top. */
     static V2History random(Random random, List<Kind> kinds, boolean overlap) {
-        List<Step> steps = new ArrayList<>(List.of(set("/app/first", "v")));
+        List<Step> steps = new ArrayList<>(List.of(set(FIRST, "v")));
         State state = new State();
         state.apply(steps.get(0));
         for (int length = 30 + random.nextInt(50); steps.size() < length; ) {
@@ -146,7 +149,10 @@ record V2History(List<Step> steps) {
             return Optional.ofNullable(
                     switch (kind) {
                         case SET -> new Step(kind, pick(FILES, random), value, random.nextInt(3) == 0 ? number : 0);
-                        case DELETE -> nodes.isEmpty() ? null : new Step(kind, pick(nodes.keySet(), random), "", 0);
+                        case DELETE -> {
+                            String path = pick(nodes.keySet(), random);
+                            yield path.equals(FIRST) ? null : new Step(kind, path, "", 0);
+                        }
                         case MAKE_DIRECTORY -> nodes.containsKey(directory) ? null : new Step(kind, directory, "", 0);
                         case DIRECTORY_TTL ->
                             nodes.containsKey(directory) ? new Step(kind, directory, "", number) : null;
