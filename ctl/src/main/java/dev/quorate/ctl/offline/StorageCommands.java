@@ -105,7 +105,13 @@ final class StorageCommands {
                 return;
             }
             Progress progress = new Progress(console, "convert");
-            List<Path> unused = StoreConversion.run(dataDir, walDir, from, engine, bytes -> progress.update(bytes, 0));
+            // The total is an estimate, and the new store is read back after the copy.
+            List<Path> unused = StoreConversion.convert(
+                    dataDir,
+                    walDir,
+                    from,
+                    engine,
+                    (copied, total) -> progress.update(Math.min(copied, total * 99 / 100), total));
             progress.end();
             console.out().println("converted " + change);
             for (Path store : unused) {
