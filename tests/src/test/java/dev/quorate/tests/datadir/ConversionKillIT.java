@@ -12,8 +12,12 @@ import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.tests.harness.Extent;
+import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
@@ -26,22 +30,30 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Kills {@code quoratectl storage convert} at random moments. The member must then start with either the old or the new
- * store, without a difference. For longer runs use {@code dev/test/crash --convert --rounds 50 --megabytes 2000}.
+ * Kills {@code quoratectl storage convert}, and a server that converts at its startup, at random moments. The member
+ * must then start with either the old or the new store, without a difference. For longer runs use {@code dev/test/crash
+ * --convert --rounds 50 --megabytes 2000}.
  */
 class ConversionKillIT {
-    private static final List<String> ENGINES = List.of("bbolt", "rocksdb");
+    private static final List<String> ENGINES = Members.ENGINES;
+    private static final int UNDISTURBED_ROUNDS = 2; // they measure the time
     private static final int VALUE_BYTES = 10_000;
     private static final int PENDING_MAX = 200;
     private static final long QUOTA_BYTES = 1L << 40;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path work;
+
+    enum Converter {
+        COMMAND,
+        SERVER
+    }
 
     private EmbeddedMember start(String engine) {
         return EmbeddedMember.on(work.resolve("data"))
@@ -77,18 +89,34 @@ class ConversionKillIT {
         return DataDir.storedEngine(work.resolve("data")).orElseThrow();
     }
 
-    private Process convert(String engine) throws IOException {
-        return new ProcessBuilder(
+    private Process convert(Converter converter, String engine) throws IOException {
+        List<String> command = converter == Converter.SERVER
+                ? ServerCommand.quorate(work)
+                        .flags("--storage=" + engine, "--quota-backend-bytes=" + QUOTA_BYTES)
+                        .words()
+                : List.of(
                         TestPrograms.quorate()
                                 .resolveSibling("../bin/quoratectl")
                                 .toString(),
                         "storage",
                         "convert",
                         "--data-dir=" + work.resolve("data"),
-                        "--to=" + engine)
+                        "--to=" + engine);
+        return new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(work.resolve("log").toFile())
                 .start();
+    }
+
+    /** Returns whether the process has ended, or serves clients. */
+    private boolean isDone(Process process) {
+        try {
+            return !process.isAlive()
+                    || Files.readString(work.resolve("log"), StandardCharsets.ISO_8859_1)
+                            .contains("ready to serve client requests");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**
@@ -102,10 +130,10 @@ class ConversionKillIT {
                     engine.equals("bbolt")
                             ? "data/member/snap/converting.tmp/db"
                             : "data/member/discard-" + StoreFolders.latest(engine));
-            Conditions.await("the first write", () -> Files.exists(writing) || !process.isAlive());
+            Conditions.await("the first write", () -> Files.exists(writing) || isDone(process));
             try (WatchService changes = writing.getFileSystem().newWatchService()) {
                 work.resolve("data/member").register(changes, StandardWatchEventKinds.ENTRY_DELETE);
-                while (Files.exists(writing) && process.isAlive()) {
+                while (Files.exists(writing) && !isDone(process)) {
                     changes.poll(100, TimeUnit.MILLISECONDS); // returns at the rename
                 }
             }
@@ -116,10 +144,25 @@ class ConversionKillIT {
         process.destroyForcibly().waitFor();
     }
 
-    @Test
-    void keepsTheOldOrTheNewStore() throws IOException, InterruptedException {
+    /** Lets a conversion finish, and returns its duration in milliseconds. A server is then killed. */
+    private long finish(Converter converter, Process process) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        while (!isDone(process)) {
+            process.waitFor(20, TimeUnit.MILLISECONDS);
+        }
+        String log = Files.readString(work.resolve("log"), StandardCharsets.ISO_8859_1);
+        assertThat(converter == Converter.SERVER ? process.isAlive() : process.waitFor() == 0)
+                .as(log)
+                .isTrue();
+        process.destroyForcibly().waitFor();
+        return (System.nanoTime() - start) / 1_000_000;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void keepsTheOldOrTheNewStore(Converter converter) throws IOException, InterruptedException {
         long seed = TestSeed.VALUE;
-        int rounds = Integer.getInteger("quorate.crash.rounds", 6);
+        int rounds = Integer.getInteger("quorate.crash.rounds", Extent.choose(4, 18));
         int megabytes = Integer.getInteger("quorate.crash.megabytes", 4);
         Random random = new Random(seed);
         fill(megabytes, random);
@@ -128,20 +171,21 @@ class ConversionKillIT {
         long millisMax = 0;
         int round = 0;
         try {
-            for (; round < rounds + ENGINES.size(); round++) {
+            for (; round < rounds + UNDISTURBED_ROUNDS; round++) {
                 String old = engine();
-                String other = ENGINES.get(1 - ENGINES.indexOf(old));
-                Process process = convert(other);
-                if (round < ENGINES.size()) { // undisturbed, to measure the time
-                    long start = System.nanoTime();
-                    assertThat(process.waitFor())
-                            .as(Files.readString(work.resolve("log")))
-                            .isZero();
-                    millisMax = Math.max(millisMax, (System.nanoTime() - start) / 1_000_000);
-                    assertThat(engine()).isEqualTo(other);
-                } else {
-                    kill(process, other, round % 2 == 0, millisMax, random);
-                    outcomes.merge(engine().equals(old) ? "old" : "new", 1, Integer::sum);
+                String other = ENGINES.get((ENGINES.indexOf(old) + 1 + random.nextInt(2)) % ENGINES.size());
+                Process process = convert(converter, other);
+                try {
+                    if (round < UNDISTURBED_ROUNDS) {
+                        millisMax = Math.max(millisMax, finish(converter, process));
+                        assertThat(engine()).isEqualTo(other);
+                    } else {
+                        kill(process, other, round % 2 == 0, millisMax, random);
+                        assertThat(engine()).isIn(old, other);
+                        outcomes.merge(engine().equals(old) ? "old" : "new", 1, Integer::sum);
+                    }
+                } finally {
+                    process.destroyForcibly();
                 }
                 HashKvResponse found = hash(engine());
                 assertThat(found.hash()).isEqualTo(expected.hash());
@@ -156,6 +200,7 @@ class ConversionKillIT {
                     e);
         }
         System.out.printf(
-                "conversion, seed %d: %d MB, %d ms, stores after a kill %s%n", seed, megabytes, millisMax, outcomes);
+                "conversion by %s, seed %d: %d MB, %d ms, stores after a kill %s%n",
+                converter, seed, megabytes, millisMax, outcomes);
     }
 }
