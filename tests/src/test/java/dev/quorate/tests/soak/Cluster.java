@@ -158,7 +158,7 @@ final class Cluster implements AutoCloseable {
         if (scenario.autoCompaction) {
             flags.add("--auto-compaction-retention=20s");
         }
-        String storage = "--storage=" + scenario.engineOf(member.number);
+        String storage = "--storage=" + member.engine;
         if (databases != null) {
             flags.add("--database-url=" + databases.url(member));
             flags.add("--database-password-file=" + databases.passwordFile());
@@ -183,7 +183,8 @@ final class Cluster implements AutoCloseable {
         if (member.program.endsWith("etcd")) {
             return flags;
         }
-        boolean mixed = scenario.engine.equals("mixed");
+        boolean usesRocksDb =
+                List.of("mixed", "rocksdb").contains(scenario.engine) || !scenario.engineChanges.equals("never");
         flags.add(storage);
         flags.add("--peer-transport=" + scenario.transport);
         if (scenario.autopilot) {
@@ -191,7 +192,7 @@ final class Cluster implements AutoCloseable {
         }
         if (scenario.quotas) {
             flags.add("--prefix-quota-file=" + work.resolve("quotas"));
-            flags.add("--quota-backend-bytes=" + ((mixed || scenario.engine.equals("rocksdb") ? 350 : 100) << 20));
+            flags.add("--quota-backend-bytes=" + ((usesRocksDb ? 350 : 100) << 20));
         }
         if (bucket != null) {
             flags.add("--backup-url=" + bucket.location);

@@ -3,6 +3,7 @@ package dev.quorate.tests.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.server.datadir.DataDir;
 import dev.quorate.tests.harness.Disk;
 import dev.quorate.tests.harness.FileTrees;
 import dev.quorate.tests.harness.ServerCommand;
@@ -33,6 +34,7 @@ final class Instance implements AutoCloseable {
     final ReentrantLock lock = new ReentrantLock();
 
     volatile Path program;
+    volatile String engine;
     volatile boolean joining;
     volatile List<String> membership = List.of();
 
@@ -48,6 +50,7 @@ final class Instance implements AutoCloseable {
         this.cluster = cluster;
         this.number = number;
         this.program = program;
+        engine = cluster.scenario.engineOf(number);
         name = "m" + number;
         host = cluster.network.host(number);
         data = cluster.work.resolve(name);
@@ -92,7 +95,7 @@ final class Instance implements AutoCloseable {
         } else {
             command.member(name, peerUrl());
         }
-        if (cluster.scenario.engineOf(number).equals("memory")) {
+        if (engine.equals("memory")) {
             command.without("data-dir");
         }
         process = command.clients(endpoint(), CLIENT_PORT)
@@ -125,10 +128,15 @@ final class Instance implements AutoCloseable {
         int code = ended.awaitEnd();
         List<String> log = ended.log();
         String cause = cause(log);
+        if (cause.contains("etcd may have run on it last")) {
+            // A WAL whose last batch is torn ends like one of etcd. The remedy is a start with the old engine.
+            engine = DataDir.storedEngine(disk.files()).orElseThrow();
+            return;
+        }
         boolean expected =
                 (joining && log.stream().anyMatch(Pattern.compile(FAILED_JOIN).asPredicate()))
                         || (diskWasFull
-                                && Pattern.compile("does not fit|" + disk.failure())
+                                && Pattern.compile("does not fit|cannot convert the store|" + disk.failure())
                                         .matcher(cause)
                                         .find());
         if (!expected) {

@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.soak;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.tests.harness.FileTrees;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.soak.Cluster.Listed;
@@ -34,6 +38,8 @@ final class Operator {
     static final String COMPACTION = "compaction";
     static final String COMPACTION_REQUEST = "compaction request";
     static final String REPLACEMENT = "replacement";
+    static final String ENGINE_CHANGE = "change of engine";
+    private static final int CONVERSION_ATTEMPTS = 4;
     private static final String LEADER_TRANSFER = "leader transfer";
 
     private final Cluster cluster;
@@ -43,6 +49,7 @@ final class Operator {
     private final SplittableRandom compactions;
     private final Map<String, Task> tasks = new TreeMap<>();
     private final List<String> pending = new ArrayList<>();
+    private int started;
 
     private interface Task {
         void run(Instance member) throws IOException, InterruptedException;
@@ -64,6 +71,9 @@ final class Operator {
             tasks.put("rolling restart", member -> restartAll());
             tasks.put(REPLACEMENT, this::replace);
         }
+        if (!scenario.engineChanges.equals("never")) {
+            tasks.put(ENGINE_CHANGE, this::changeEngine);
+        }
         if (!scenario.from.equals("quorate")) {
             tasks.put("upgrade", this::upgrade);
             pending.add("upgrade"); // comes first, or a short run may never start the current code
@@ -78,7 +88,8 @@ final class Operator {
             pending.addAll(
                     scenario.ageing ? Collections.nCopies(10, LEADER_TRANSFER) : Collections.nCopies(3, REPLACEMENT));
         }
-        String name = pending.remove(random.nextInt(pending.size()));
+        boolean changesEngine = ++started % 2 == 0 && scenario.engineChanges.equals("often");
+        String name = changesEngine ? ENGINE_CHANGE : pending.remove(random.nextInt(pending.size()));
         Instance member = cluster.voters.get(random.nextInt(cluster.voters.size()));
         double from = history.seconds();
         history.say(name + ", with " + member.name);
@@ -155,6 +166,39 @@ final class Operator {
             member.start();
         });
         cluster.revision(List.of(member));
+    }
+
+    /**
+     * Stops or kills a member, and starts it with another engine. All members run this build, because the upgrade is
+     * the first task. If a kill or a full disk ends the conversion, a later start repeats it.
+     */
+    private void changeEngine(Instance member) throws IOException, InterruptedException {
+        List<String> others = new ArrayList<>(Scenario.ENGINES);
+        others.remove(member.engine);
+        String engine = others.get(random.nextInt(others.size()));
+        String id = cluster.listed(member).orElseThrow().id();
+        boolean killsFirst = random.nextBoolean();
+        for (int attempt = 0; attempt < CONVERSION_ATTEMPTS && !member.engine.equals(engine); attempt++) {
+            boolean kills = killsFirst && attempt == 0;
+            cluster.revision(List.of(member));
+            member.locked(() -> {
+                history.say("from " + member.engine + " to " + engine + ", after a " + (kills ? "kill" : "stop"));
+                if (kills) {
+                    member.kill();
+                } else {
+                    member.stop();
+                }
+                member.engine = engine; // the instance resets it if the member refuses a torn WAL
+                member.start();
+            });
+            cluster.revision(List.of(member));
+        }
+        assertThat(DataDir.storedEngines(member.disk.files()))
+                .as("stores of " + member.name)
+                .containsExactly(StoreFolders.latest(engine));
+        assertThat(cluster.listed(member).map(Listed::id))
+                .as("id of " + member.name + " after its conversion")
+                .contains(id);
     }
 
     /** Damages or wipes a data directory, and waits until a new member has taken the place of the old one. */

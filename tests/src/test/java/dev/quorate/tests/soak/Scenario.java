@@ -39,7 +39,15 @@ final class Scenario {
     /** The program on which all members but one begin: {@code quorate}, {@code release} or {@code etcd}. */
     final String from;
 
+    /** The engine on which the members begin, or {@code mixed}. */
     final String engine;
+
+    /**
+     * How often the operator changes a member's engine: {@code never}, {@code sometimes}, or {@code often}, which is in
+     * every second task. Members that return to etcd must stay on bbolt.
+     */
+    final String engineChanges;
+
     final String transport;
     final boolean autopilot;
     final boolean auth;
@@ -73,6 +81,7 @@ final class Scenario {
             given.putIfAbsent("engine", "memory");
         }
         engine = draw("engine", etcd ? "bbolt" : "mixed " + String.join(" ", engines()));
+        engineChanges = postgres || ageing || etcd ? "never" : choose("engine-changes", "sometimes often", "sometimes");
         transport = postgres ? "" : draw("transport", etcd ? "http" : "http grpc");
         autopilot = !postgres && flag("autopilot", etcd ? "false" : "true true false");
         auth = flag("auth", "true false");

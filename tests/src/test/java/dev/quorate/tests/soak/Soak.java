@@ -279,11 +279,12 @@ final class Soak {
         }
         return String.format(
                 Locale.ROOT,
-                "%d compactions, %d backups, %d leader changes, %d replaced members",
+                "%d compactions, %d backups, %d leader changes, %d replaced members, %d changes of engine",
                 marks.getOrDefault(Operator.COMPACTION, 0L),
                 cluster.logged("saved a backup").size(),
                 cluster.logged("became leader at term").size() - 1,
-                marks.getOrDefault(Operator.REPLACEMENT, 0L));
+                marks.getOrDefault(Operator.REPLACEMENT, 0L),
+                marks.getOrDefault(Operator.ENGINE_CHANGE, 0L));
     }
 
     private void check() throws IOException, InterruptedException {
