@@ -55,7 +55,7 @@ final class SourceTls {
 
     /** Returns the clause that names the flags which help after a failure to read the source; empty if none do. */
     static String advice(IOException failure, List<URI> endpoints) {
-        String text = String.valueOf(failure.getMessage());
+        String text = FailureText.of(failure);
         if (text.contains("unknown authority")) {
             return "; give the CA of the old cluster with --from-cacert";
         }
