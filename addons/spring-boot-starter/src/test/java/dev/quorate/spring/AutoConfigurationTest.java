@@ -94,6 +94,23 @@ class AutoConfigurationTest {
                 .isEqualTo("file:a, b");
     }
 
+    @Test
+    @Tag("slow")
+    void convertsTheStoreToTheEngineOfTheUrlButNotToTheDefault(@TempDir Path data) {
+        String url = "quorate.url=file:" + data;
+        runner.withPropertyValues(url)
+                .run(context -> context.getBean(Quorate.class).put("key", "kept"));
+        assertThat(data.resolve("member/store-h2")).exists();
+        for (String query : List.of("?storage=bbolt", "")) {
+            runner.withPropertyValues(url + query).run(context -> {
+                Quorate store = context.getBean(Quorate.class);
+                assertThat(store.get("key").orElseThrow().text()).isEqualTo("kept");
+            });
+            assertThat(data.resolve("member/snap/db")).exists();
+            assertThat(data.resolve("member/store-h2")).doesNotExist();
+        }
+    }
+
     static final class Farewell {
         @Bean
         AutoCloseable farewell(Quorate store, StringBuilder last) {
