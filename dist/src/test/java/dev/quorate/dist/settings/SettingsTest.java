@@ -200,6 +200,21 @@ class SettingsTest {
     }
 
     @Test
+    void warnsIfAFileOverridesANamedEngine(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve("c.yaml");
+        Map<String, String> line = Map.of("config-file", file.toString(), "storage", "h2");
+        Map<String, String> environment = Map.of("QUORATE_STORAGE", "h2");
+        String ignored = " is ignored because there is a configuration file; set storage in that file";
+        for (String content : List.of("name: a", "storage: bbolt")) {
+            Files.writeString(file, content);
+            assertThat(of(line, environment).warnings())
+                    .containsExactly("--storage" + ignored, "QUORATE_STORAGE" + ignored);
+        }
+        Files.writeString(file, "storage: h2");
+        assertThat(of(line, environment).warnings()).isEmpty();
+    }
+
+    @Test
     void namesTheLogIfTheDatabaseUrlInAFileHasNoValue(@TempDir Path folder) throws IOException {
         assertWarns(ofFile(folder, "max-txn-ops: 5\ndatabase-url:\n"), "line 2", "empty", "the log is in Raft");
     }
