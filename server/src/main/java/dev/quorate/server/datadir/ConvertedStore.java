@@ -110,6 +110,7 @@ public final class ConvertedStore {
         DurableFiles.deleteTree(member.resolve(WRITING));
         DurableFiles.deleteTree(writing(member));
         for (String engine : StoreFolders.suffixes(member, DISCARD_PREFIX)) {
+            DurableFiles.syncDirectory(member); // a kill or a failure may have prevented the sync of the commit
             StoreFolders.delete(member, engine);
             Files.delete(discard(member, engine));
             DurableFiles.syncDirectory(member);

@@ -2,6 +2,7 @@
 package dev.quorate.tests.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.AuthUserAddRequest;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +100,28 @@ class InterruptedEngineChangeTest {
                 states.forEach(files -> requireContent(files, engine, written));
             }
         }
+    }
+
+    /** A power loss could undo such a commit. The next start would then delete the new store, too. */
+    @Test
+    void keepsTheOldStoreUntilTheCommitIsDurable() throws IOException {
+        Path data = work.resolve("data");
+        String written = create(data, "h2", true);
+        Path member = data.resolve("member");
+        Path failing = ObservedFiles.of(data, (operation, paths) -> {
+            if (operation.equals("sync") && paths.contains(member) && Files.exists(member.resolve("discard-h2"))) {
+                throw new IOException("Input/output error");
+            }
+        });
+
+        assertThatThrownBy(() -> Members.start(failing, null, "bbolt").close())
+                .hasMessageContainingAll("Input/output error", "start again with storage bbolt");
+        assertThat(member.resolve("store-h2")).isNotEmptyDirectory();
+        DataDir.open(failing, null).close();
+        assertThat(member.resolve("store-h2")).isNotEmptyDirectory();
+
+        Files.move(member.resolve("discard-h2"), member.resolve("discard-bbolt")); // the power loss
+        requireContent(ObservedFiles.quick(data), "h2", written);
     }
 
     /** Creates a stopped member, and returns its content. After an unclean stop, only the WAL has the last writes. */
