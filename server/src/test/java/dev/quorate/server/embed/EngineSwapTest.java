@@ -17,6 +17,7 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.StorageEngines;
+import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.runtime.StartWaits;
 import dev.quorate.server.transfer.StoreReplacement;
@@ -136,6 +137,27 @@ class EngineSwapTest {
     void refusesAMissingWal() throws IOException {
         DurableFiles.deleteTree(data.resolve("member/wal"));
         assertKeepsOldStore(toOther()::start, "set wal-dir");
+    }
+
+    @Test
+    void refusesAnOutdatedWalDirAsEveryStartupDoes(@TempDir Path outdated) throws IOException {
+        try (Stream<Path> files = Files.list(data.resolve("member/wal"))) {
+            for (Path wal :
+                    files.filter(file -> file.toString().endsWith(".wal")).toList()) {
+                Files.copy(wal, outdated.resolve(wal.getFileName()));
+            }
+        }
+        try (EmbeddedMember member =
+                EmbeddedMember.on(data).settings(Map.of("snapshot-count", "1")).start()) {
+            Path snap = data.resolve("member/snap");
+            for (int puts = 0; StoreFolders.suffixes(snap, "").size() < 2; puts++) { // the WAL then names the first
+                assertThat(puts).as("writes until two snapshots").isLessThan(10_000);
+                member.kv().put(PutRequest.of(KEY, Bytes.utf8("kept"))).join();
+            }
+        }
+        assertThatThrownBy(toOther().settings(Map.of("wal-dir", outdated.toString()))::start)
+                .hasMessageContaining("start without --wal-dir");
+        assertServes(EmbeddedMember.on(data), "h2");
     }
 
     @Test

@@ -345,7 +345,7 @@ record StoredMember(
     }
 
     /** Refuses a {@code --wal-dir} whose log a migration has replaced by one inside the data directory. */
-    private static final class StaleLog {
+    static final class StaleLog {
         private StaleLog() {}
 
         /**
