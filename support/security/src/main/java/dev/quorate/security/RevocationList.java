@@ -2,6 +2,7 @@
 package dev.quorate.security;
 
 import dev.quorate.api.text.ReadLimit;
+import java.io.File;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.cert.CertificateException;
@@ -22,8 +23,17 @@ import org.bouncycastle.asn1.x509.TBSCertList;
 final class RevocationList {
     private final ParsedFiles<Set<BigInteger>> serials;
 
-    RevocationList(String file) {
-        serials = new ParsedFiles<>(List.of(file), ReadLimit.REVOCATION_LIST, contents -> parse(contents.get(0)));
+    /**
+     * Creates the list. As in etcd, the file may appear later.
+     *
+     * @throws IOException if the file exceeds its size limit
+     */
+    RevocationList(String file) throws IOException {
+        ReadLimit limit = ReadLimit.REVOCATION_LIST;
+        if (new File(file).length() > limit.bytes()) {
+            throw new IOException("cannot read the revocation list " + file + ": " + limit.exceeded());
+        }
+        serials = new ParsedFiles<>(List.of(file), limit, contents -> parse(contents.get(0)));
     }
 
     private static Set<BigInteger> parse(byte[] content) throws IOException {

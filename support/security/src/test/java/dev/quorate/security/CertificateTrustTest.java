@@ -16,6 +16,7 @@ import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -207,6 +208,19 @@ class CertificateTrustTest {
         refuses(
                 settings(rules(List.of(), List.of("member"), false), "", certificate),
                 "client certificate authentication failed");
+    }
+
+    @Test
+    void refusesAnOversizedRevocationListAtTheStartup() throws IOException {
+        Path list = folder.resolve("revoked.crl");
+        TlsSettings settings = settings(CertificateRules.NONE, list.toString(), authority.issue("member", localhost()));
+        assertThat(new PemTls().load(settings)).as("the file may appear later").isNotNull();
+
+        try (RandomAccessFile file = new RandomAccessFile(list.toFile(), "rw")) {
+            file.setLength(200_000_000);
+        }
+        assertThatThrownBy(() -> new PemTls().load(settings))
+                .hasMessage("cannot read the revocation list " + list + ": it is larger than 32 MiB");
     }
 
     @Test
