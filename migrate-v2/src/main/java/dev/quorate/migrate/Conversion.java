@@ -4,6 +4,7 @@ package dev.quorate.migrate;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.text.KeyText;
 import dev.quorate.migrate.Differences.Kind;
 import dev.quorate.migrate.MigrationReport.Omitted;
 import dev.quorate.migrate.member.MemberLog;
@@ -97,6 +98,7 @@ final class Conversion {
         });
         keys.writeTo(store, settings.transformer() != null);
         omitted.addAll(nodes.omitted());
+        users.conflicts().forEach(name -> differences.add(Kind.CONFLICT, name));
         omitted.addAll(users.migrate(settings.auth(), store));
         omitted.forEach(differences::add);
         differences.add(Kind.RENUMBERED, keys.renumbered());
@@ -113,7 +115,7 @@ final class Conversion {
             nodes.add(root);
         }
         if (settings.prefix().length() > 1 && nodes.selected().stream().allMatch(V2Node::isDirectory)) {
-            throw new IllegalArgumentException("the prefix " + settings.prefix().toUtf8()
+            throw new IllegalArgumentException("the prefix " + KeyText.of(settings.prefix())
                     + " matches no key to migrate; nothing was changed. A prefix has no wildcards, hidden keys need"
                     + " --with-hidden, and --ttl=drop leaves out keys with a TTL");
         }

@@ -2,12 +2,12 @@
 package dev.quorate.migrate;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.KeyText;
 import dev.quorate.migrate.MigrationReport.Omitted;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.apiguardian.api.API;
 
 /** Properties of a v2 store that the result of a migration lacks or changes. Not thread-safe. */
@@ -29,6 +29,9 @@ public final class Differences {
                 "v3 has no guest role, so anonymous clients need a user; no flag avoids it"),
         USER("users left out", "they cannot log in; --with-auth keeps them"),
         ROLE("roles left out", "their permissions are gone; --with-auth keeps them"),
+        CONFLICT(
+                "users and roles that exist in v3 too",
+                "only those of v3 are kept; --with-auth fails until you delete one of each pair with etcd"),
         OUTSIDE("keys outside the prefix", "they are only in the old data; a run without --prefix keeps them"),
         HIDDEN("hidden keys and directories left out", "they are only in the old data; --with-hidden keeps them"),
         TTL("keys and directories left out for their TTL", "they are only in the old data; --ttl=lease keeps the keys"),
@@ -67,16 +70,13 @@ public final class Differences {
         add(Kind.valueOf(omitted.reason().name()), omitted.name());
     }
 
-    /**
-     * Returns a warning for each property, the most serious first.
-     *
-     * @param quote makes a name safe to print
-     */
-    public List<String> warnings(Function<Bytes, String> quote) {
+    /** Returns a warning for each property, the most serious first. */
+    public List<String> warnings() {
         List<String> lines = new ArrayList<>();
         counts.forEach((kind, count) -> {
-            List<String> first =
-                    names.getOrDefault(kind, List.of()).stream().map(quote).toList();
+            List<String> first = names.getOrDefault(kind, List.of()).stream()
+                    .map(KeyText::of)
+                    .toList();
             String examples =
                     first.isEmpty() ? "" : " (" + String.join(", ", first) + (count > first.size() ? ", ...)" : ")");
             lines.add("warning: " + kind.subject + ": " + count + examples + "; " + kind.consequence);

@@ -3,6 +3,7 @@ package dev.quorate.migrate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.platform.Clock;
+import dev.quorate.api.text.KeyText;
 import dev.quorate.migrate.member.MemberLog;
 import dev.quorate.migrate.member.V2Member;
 import dev.quorate.server.offline.ImportedStore;
@@ -201,7 +202,7 @@ public final class Migration {
     private MemberLog read() {
         if (!prefix.isEmpty() && prefix.at(0) != '/') {
             throw new IllegalArgumentException(
-                    "the prefix " + prefix.toUtf8() + " matches no key: v2 keys begin with a slash");
+                    "the prefix " + KeyText.of(prefix) + " matches no key: v2 keys begin with a slash");
         }
         V2Directory found = new V2Directory(source, logFolder());
         found.requireStopped();

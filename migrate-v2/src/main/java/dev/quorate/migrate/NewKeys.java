@@ -3,6 +3,7 @@ package dev.quorate.migrate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.text.KeyText;
 import dev.quorate.server.offline.ImportedStore;
 import dev.quorate.server.offline.StoreContent;
 import java.util.ArrayList;
@@ -31,9 +32,8 @@ final class NewKeys {
 
     void add(KeyValue key) {
         if (key.key().isEmpty() || key.modRevision() < 1 || key.modRevision() > Long.MAX_VALUE - 1 - offset) {
-            throw new IllegalArgumentException(
-                    "the transformer has written the key \"" + key.key().toUtf8() + "\" with the mod revision "
-                            + key.modRevision() + ": a key needs a name and a positive revision");
+            throw new IllegalArgumentException("the transformer has written the key " + KeyText.of(key.key())
+                    + " with the mod revision " + key.modRevision() + ": a key needs a name and a positive revision");
         }
         KeyValue existing = offset == 0 ? null : before.get(key.key());
         if (existing == null) {
@@ -75,7 +75,7 @@ final class NewKeys {
         if (!conflicts.isEmpty()) {
             throw new IllegalArgumentException(conflicts.size() + " keys exist in the v2 and the v3 store with"
                     + " different values: "
-                    + conflicts.stream().limit(NAMES_MAX).map(Bytes::toUtf8).toList()
+                    + conflicts.stream().limit(NAMES_MAX).map(KeyText::of).toList()
                     + ". Delete one of each pair with etcd, or use --prefix or --transformer. If the v2 keys are"
                     + " obsolete, start the server with --v2-deprecation=write-only-drop-data instead");
         }
@@ -89,8 +89,8 @@ final class NewKeys {
         for (int i = 0; i < added.size(); i++) {
             if (!mayRepeat && isSuperseded(i)) {
                 throw new IllegalArgumentException(
-                        "several v2 keys become \"" + added.get(i).key().toUtf8()
-                                + "\", because their names are not valid UTF-8: rename them with etcd");
+                        "several v2 keys become " + KeyText.of(added.get(i).key())
+                                + ", because their names are not valid UTF-8: rename them with etcd");
             }
         }
     }
@@ -119,10 +119,10 @@ final class NewKeys {
 
     private static void require(KeyValue key, StoreContent result) {
         if (!key.equals(result.get(key.key()))) {
-            throw Conversion.mismatch("the key \"" + key.key().toUtf8() + "\" is missing or has another content");
+            throw Conversion.mismatch("the key " + KeyText.of(key.key()) + " is missing or has another content");
         }
         if (key.lease() != 0 && !result.leases().contains(key.lease())) {
-            throw Conversion.mismatch("the lease of the key \"" + key.key().toUtf8() + "\" does not exist");
+            throw Conversion.mismatch("the lease of the key " + KeyText.of(key.key()) + " does not exist");
         }
     }
 }

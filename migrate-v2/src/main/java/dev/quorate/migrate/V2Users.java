@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Users and roles of the v2 API, which a v2 store has below {@code /2}. Both APIs hash passwords in the same way.
@@ -33,6 +34,8 @@ import java.util.TreeSet;
 record V2Users(V2Store store, Set<String> userNames, Set<String> roleNames) {
     private static final JsonFactory JSON = new JsonFactory();
     private static final String ROOT = "root";
+    private static final String ROOT_ADVICE = ". etcd deletes root only from a store without authentication: if both"
+            + " stores have it, disable it in one of them, while no other client can reach etcd";
 
     /** Migrates users and roles, or returns them as omitted. */
     List<Omitted> migrate(boolean wanted, ImportedStore target) throws IOException {
@@ -74,6 +77,14 @@ record V2Users(V2Store store, Set<String> userNames, Set<String> roleNames) {
         return omitted;
     }
 
+    /** Returns the users and roles whose names the v3 store has too. Call it before {@link #migrate}. */
+    List<String> conflicts() {
+        return Stream.concat(
+                        list("/2/users").stream().map(V2Node::name).filter(userNames::contains),
+                        list("/2/roles").stream().map(V2Node::name).filter(roleNames::contains))
+                .toList();
+    }
+
     boolean authEnabled() {
         V2Node enabled = store.find("/2/enabled");
         return enabled != null && enabled.value().equals(Bytes.utf8("true"));
@@ -82,7 +93,8 @@ record V2Users(V2Store store, Set<String> userNames, Set<String> roleNames) {
     private static void add(String kind, String name, Set<String> names) {
         if (!names.add(name)) {
             throw new IllegalArgumentException("the " + kind + " \"" + name + "\" exists in the v2 and the v3 store:"
-                    + " delete one of them with etcd, or migrate with --with-auth=false");
+                    + " delete one of them with etcd, or migrate with --with-auth=false"
+                    + (name.equals(ROOT) ? ROOT_ADVICE : ""));
         }
     }
 

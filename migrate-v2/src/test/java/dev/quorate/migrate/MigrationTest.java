@@ -175,13 +175,13 @@ final class MigrationTest {
         Migration migration = Migration.of(folder, RecordedMember.CLOCK);
 
         migration.dryRun(keys -> {});
-        assertThat(String.join("\n", migration.differences().warnings(Bytes::toUtf8)))
+        assertThat(String.join("\n", migration.differences().warnings()))
                 .contains("users left out: 2 (root, u1); they cannot log in; --with-auth")
                 .contains("roles left out: 1", "directories left out: 2 (/_hidden, /seen/_h)", "not UTF-8: ")
                 .contains("lose their TTL: 3 (/ttl/long, /ttl/refresh, /ttldir/in); they never expire; --ttl=lease");
 
         migration.auth(true).hidden(true).ttl(TtlMode.LEASE).dryRun(keys -> {});
-        assertThat(migration.differences().warnings(Bytes::toUtf8))
+        assertThat(migration.differences().warnings())
                 .hasSize(2)
                 .allMatch(line -> line.endsWith("no flag keeps them"));
     }
@@ -236,9 +236,9 @@ final class MigrationTest {
         Map<String, Bytes> before = files(folder);
 
         assertThatThrownBy(() -> Migration.of(folder, RecordedMember.CLOCK)
-                        .transformer((nodes, keys) -> keys.accept(key("a", 5)))
+                        .transformer((nodes, keys) -> keys.accept(key("a\n", 5)))
                         .run(keys -> {}))
-                .hasMessageContaining("the lease of the key \"a\" does not exist");
+                .hasMessageContaining("the lease of the key \"a\\n\" does not exist");
 
         assertThat(files(folder)).isEqualTo(before);
     }

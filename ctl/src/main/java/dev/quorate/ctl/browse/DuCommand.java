@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.text.KeyText;
 import dev.quorate.ctl.browse.Quotas.Quota;
 import dev.quorate.ctl.browse.Usage.Sum;
 import dev.quorate.ctl.client.Client;
@@ -22,7 +23,6 @@ import dev.quorate.ctl.print.Display.Format;
 import dev.quorate.ctl.print.Json;
 import dev.quorate.ctl.session.Session;
 import dev.quorate.ctl.text.Numbers;
-import dev.quorate.ctl.text.Quoted;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +102,7 @@ final class DuCommand {
 
     private static void writeLines(Output out, Usage usage, long revision) {
         out.println(String.format(Locale.ROOT, LINE, "SIZE", "KEYS", "PREFIX"));
-        usage.finish().forEach(sum -> writeLine(out, sum, Quoted.key(sum.prefix())));
+        usage.finish().forEach(sum -> writeLine(out, sum, KeyText.of(sum.prefix())));
         if (usage.rest().keys() > 0) {
             writeLine(out, usage.rest(), "(the rest; --limit shows more)");
         }

@@ -13,6 +13,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.api.text.KeyText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.Watcher;
 import dev.quorate.ctl.io.Console;
@@ -171,7 +172,7 @@ final class HistoryCommand {
         long put = events.size() - deleted;
         String keys = events.stream()
                 .limit(KEYS_SHOWN)
-                .map(event -> Quoted.key(event.kv().key()))
+                .map(event -> KeyText.of(event.kv().key()))
                 .collect(Collectors.joining(" ", ": ", events.size() > KEYS_SHOWN ? " ..." : ""));
         out.println("revision " + events.get(0).kv().modRevision() + count(" put ", put)
                 + (put > 0 && deleted > 0 ? " and" : "") + count(" deleted ", deleted) + keys);

@@ -7,12 +7,12 @@ import com.fasterxml.jackson.core.JsonToken;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.text.KeyText;
 import dev.quorate.client.RemoteSettings.Credentials;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.session.Session;
 import dev.quorate.ctl.text.Numbers;
-import dev.quorate.ctl.text.Quoted;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -49,7 +49,7 @@ final class Quotas {
         }
 
         String describe() {
-            return "quota of " + (prefix.isEmpty() ? "all keys" : Quoted.key(prefix)) + " (" + action + "): "
+            return "quota of " + (prefix.isEmpty() ? "all keys" : KeyText.of(prefix)) + " (" + action + "): "
                     + keys
                     + (keysMax < 0 ? "" : " of " + keysMax) + " keys, " + Numbers.size(bytes)
                     + (bytesMax < 0 ? "" : " of " + Numbers.size(bytesMax));

@@ -3,6 +3,7 @@ package dev.quorate.ctl.browse;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.text.KeyText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.PagedRange;
 import dev.quorate.ctl.io.ByteText;
@@ -14,7 +15,6 @@ import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.session.Session;
-import dev.quorate.ctl.text.Quoted;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,7 +51,7 @@ final class TreeCommand {
 
         /** The lines already show where a segment begins, except for the first slash of a key. */
         private static String shown(String part, String indent) {
-            return Quoted.key(ByteText.bytes(part.startsWith("/") && !indent.isEmpty() ? part.substring(1) : part));
+            return KeyText.of(ByteText.bytes(part.startsWith("/") && !indent.isEmpty() ? part.substring(1) : part));
         }
 
         void print(Output out, String indent, long depth) {
@@ -83,7 +83,7 @@ final class TreeCommand {
                 .forEach(
                         new Progress(console, "tree"),
                         each -> root.add(ByteText.raw(each.key()).substring(prefix.length())));
-        console.out().println(prefix.isEmpty() ? "." : Quoted.key(prefix));
+        console.out().println(prefix.isEmpty() ? "." : KeyText.of(prefix));
         root.print(console.out(), "", arguments.number("depth"));
         console.out().println(root.keys + " keys");
     }

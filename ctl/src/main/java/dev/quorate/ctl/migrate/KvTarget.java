@@ -18,12 +18,12 @@ import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
+import dev.quorate.api.text.KeyText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.client.PagedRange;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Progress;
-import dev.quorate.ctl.text.Quoted;
 import dev.quorate.migrate.live.LiveTarget;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -117,7 +117,7 @@ final class KvTarget implements LiveTarget {
                     && other.modRevision() >= number.createRevision()
                     && (key.startsWith(jobKey) || jobKey.startsWith(key))) {
                 throw refusal("the new cluster has keys with this prefix, and a copy with the overlapping prefix "
-                        + key.slice(POSITION.length(), key.length()).toUtf8());
+                        + KeyText.of(key.slice(POSITION.length(), key.length())));
             }
         }
         position = positionFromHistory(number.createRevision());
@@ -175,7 +175,7 @@ final class KvTarget implements LiveTarget {
     }
 
     private IllegalArgumentException foreign(Bytes key) {
-        return refusal("the new cluster has the key " + Quoted.key(key) + " already, and not from a running copy");
+        return refusal("the new cluster has the key " + KeyText.of(key) + " already, and not from a running copy");
     }
 
     private IllegalArgumentException refusal(String reason) {
@@ -183,7 +183,7 @@ final class KvTarget implements LiveTarget {
     }
 
     private String remedy() {
-        return "If no client uses the keys with the prefix " + Quoted.key(prefix)
+        return "If no client uses the keys with the prefix " + KeyText.of(prefix)
                 + " in the new cluster, export them, delete them and copy again";
     }
 
@@ -227,7 +227,7 @@ final class KvTarget implements LiveTarget {
         read(each -> {
             Written written = own.get(each.key());
             if (written == null || written.revision() != each.modRevision()) {
-                throw disturbed("the key " + Quoted.key(each.key()));
+                throw disturbed("the key " + KeyText.of(each.key()));
             }
             entries.accept(new Entry(each.key(), each.value(), each.lease() != 0));
         });
@@ -334,7 +334,7 @@ final class KvTarget implements LiveTarget {
                     .max(Comparator.comparingInt(put -> put.value().length()))
                     .orElseThrow();
             throw new IllegalArgumentException(
-                    "cannot store a transaction with the key " + Quoted.key(largest.key()) + ", which has "
+                    "cannot store a transaction with the key " + KeyText.of(largest.key()) + ", which has "
                             + largest.value().length() + " bytes: " + ErrorText.of(e)
                             + "; raise --max-request-bytes of the new cluster and of this command",
                     e);

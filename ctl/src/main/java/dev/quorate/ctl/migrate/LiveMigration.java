@@ -2,7 +2,10 @@
 package dev.quorate.ctl.migrate;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.api.text.KeyText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
@@ -10,7 +13,6 @@ import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.session.Session;
-import dev.quorate.ctl.text.Quoted;
 import dev.quorate.migrate.Differences;
 import dev.quorate.migrate.MigrationReport.Reason;
 import dev.quorate.migrate.TtlMode;
@@ -58,7 +60,7 @@ public final class LiveMigration {
         if (arguments.isSet("with-auth")) { // true was refused above
             copy.withoutAuth();
         }
-        target.load();
+        load(target);
         Job saved = target.job();
         if (saved != null && saved.ttl() != ttl) {
             console.err()
@@ -87,6 +89,18 @@ public final class LiveMigration {
     /** Refuses the flags of a live copy in the migration of a data directory. */
     public static void refuseLiveFlags(Arguments arguments) {
         SourceTls.refuseFlags(arguments, "without --from");
+    }
+
+    private static void load(KvTarget target) {
+        try {
+            target.load();
+        } catch (EtcdException e) {
+            if (e.is(EtcdError.USER_EMPTY)) {
+                throw new IllegalArgumentException(
+                        "the new cluster has authentication enabled: give one of its users with --user");
+            }
+            throw e;
+        }
     }
 
     private static URI url(String text) {
@@ -141,13 +155,20 @@ public final class LiveMigration {
             return copy.report();
         } catch (IOException e) {
             String again = dry ? "" : "; run the command again to continue the copy";
-            throw new ExitException(ExitException.FAILED, e.getMessage() + SourceTls.advice(e, endpoints) + again);
+            throw new ExitException(ExitException.FAILED, e.getMessage() + advice(e, endpoints) + again);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ExitException(ExitException.INTERRUPTED, "interrupted");
         } catch (IllegalStateException e) {
             throw new ExitException(ExitException.FAILED, FailureText.of(e));
         }
+    }
+
+    private static String advice(IOException failure, List<URI> endpoints) {
+        return FailureText.of(failure).contains("requires user authentication")
+                ? "; give a user of the old cluster that may read all keys, with its password, as user:password@host"
+                        + " in --from"
+                : SourceTls.advice(failure, endpoints);
     }
 
     /** Shows each listing of the source. Its size is estimated by that of the previous one. */
@@ -188,7 +209,7 @@ public final class LiveMigration {
                                         + "; would store " + report.stored() + " and delete " + report.deleted()
                                 : "compared " + report.keys() + " keys and their values: source and target are equal;"
                                         + " stored " + report.stored() + ", deleted " + report.deleted());
-        differences.warnings(Quoted::key).forEach(console.err()::println);
+        differences.warnings().forEach(console.err()::println);
         console.err()
                 .println("a live copy omits hidden keys (_name), users, roles and keys of the v3 API, and cannot count"
                         + " them; a migration with --data-dir, --with-hidden and --with-auth keeps them")
@@ -198,8 +219,13 @@ public final class LiveMigration {
     private static void write(LiveReport report, Path file) throws IOException {
         List<String> lines = new ArrayList<>();
         lines.add(Reason.HIDDEN.text() + "\t(unknown: the v2 API does not list hidden keys)");
-        report.omitted().forEach(each -> lines.add(each.reason().text() + "\t" + each.name()));
-        report.replaced().forEach(key -> lines.add("replaced bytes\t" + key));
+        report.omitted().forEach(each -> lines.add(reportLine(each.reason().text(), each.name())));
+        report.replaced().forEach(key -> lines.add(reportLine("replaced bytes", key)));
         Files.write(file, lines);
+    }
+
+    /** Returns a line of the file of {@code --report}. */
+    public static String reportLine(String reason, String name) {
+        return reason + "\t" + KeyText.of(Bytes.utf8(name));
     }
 }

@@ -3,7 +3,7 @@ package dev.quorate.ctl.migrate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyValue;
-import dev.quorate.ctl.text.Quoted;
+import dev.quorate.api.text.KeyText;
 import dev.quorate.migrate.TtlMode;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -42,7 +42,7 @@ record SavedJob(String cluster, TtlMode ttl, long index, long checksum) {
     }
 
     private static IllegalArgumentException malformed(KeyValue stored) {
-        return new IllegalArgumentException("the key " + Quoted.key(stored.key())
+        return new IllegalArgumentException("the key " + KeyText.of(stored.key())
                 + " of the new cluster does not hold the progress of a live copy: export it and delete it first");
     }
 

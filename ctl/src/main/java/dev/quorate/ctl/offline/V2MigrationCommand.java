@@ -188,7 +188,7 @@ final class V2MigrationCommand {
             Files.write(
                     Path.of(arguments.text("report")),
                     omitted.stream()
-                            .map(each -> each.reason().text() + "\t" + each.name())
+                            .map(each -> LiveMigration.reportLine(each.reason().text(), each.name()))
                             .toList());
         }
     }
@@ -224,7 +224,7 @@ final class V2MigrationCommand {
         console.err()
                 .println("cluster " + Long.toHexString(result.clusterId()) + ", log index " + result.logIndex()
                         + ", hash " + result.hash());
-        differences.warnings(Quoted::key).forEach(console.err()::println);
+        differences.warnings().forEach(console.err()::println);
         if (result.unconfirmedEntries() > 0) {
             console.err()
                     .println("warning: the cluster may not have accepted the last " + result.unconfirmedEntries()

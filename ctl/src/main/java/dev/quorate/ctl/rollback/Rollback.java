@@ -17,6 +17,7 @@ import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
+import dev.quorate.api.text.KeyText;
 import dev.quorate.ctl.browse.ImportCommand;
 import dev.quorate.ctl.browse.KeySource;
 import dev.quorate.ctl.browse.SpaceCheck;
@@ -29,7 +30,6 @@ import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.rollback.Journal.Direction;
 import dev.quorate.ctl.rollback.Plan.Change;
 import dev.quorate.ctl.session.Session;
-import dev.quorate.ctl.text.Quoted;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -304,7 +304,7 @@ final class Rollback {
     }
 
     private void print(String verb, Bytes key, String reason) {
-        console.out().println(verb + " " + Quoted.key(key) + reason);
+        console.out().println(verb + " " + KeyText.of(key) + reason);
     }
 
     /**
@@ -328,7 +328,7 @@ final class Rollback {
             } catch (EtcdException e) {
                 throw new ExitException(
                         ExitException.FAILED,
-                        failure + Quoted.key(change.after().key()) + ": " + ErrorText.of(e)
+                        failure + KeyText.of(change.after().key()) + ": " + ErrorText.of(e)
                                 + "; no key was written. Roll back prefixes without that key, or remove the cause and run `"
                                 + next + "`" + (e.is(EtcdError.NO_SPACE) ? AFTER_COMPACTION : ""));
             }

@@ -2,6 +2,7 @@
 package dev.quorate.migrate.live;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.KeyText;
 import dev.quorate.migrate.Differences;
 import dev.quorate.migrate.Differences.Kind;
 import dev.quorate.migrate.MigrationReport.Omitted;
@@ -90,7 +91,7 @@ final class Comparison implements V2Cluster.Listing {
         withTtl += file.ttlSeconds() > 0 ? 1 : 0;
         Content wanted = Content.of(value, withLeases && file.ttlSeconds() > 0);
         if (listed.put(key, wanted) != null) {
-            throw new IllegalArgumentException("the source lists the key " + key.toUtf8()
+            throw new IllegalArgumentException("the source lists the key " + KeyText.of(key)
                     + " twice, because the v2 API replaces bytes that are not UTF-8: migrate its data directory");
         }
         if (key.toUtf8().indexOf(REPLACEMENT) >= 0 || value.toUtf8().indexOf(REPLACEMENT) >= 0) {
@@ -212,8 +213,8 @@ final class Comparison implements V2Cluster.Listing {
     }
 
     private static IllegalStateException difference(Bytes key, String problem) {
-        return new IllegalStateException("the copy differs from its source: the key " + key.toUtf8() + " " + problem
-                + "; no other client may write to the copied keys before the copy is complete");
+        return new IllegalStateException("the copy differs from its source: the key " + KeyText.of(key) + " "
+                + problem + "; no other client may write to the copied keys before the copy is complete");
     }
 
     LiveReport report(long stored, long deleted) {

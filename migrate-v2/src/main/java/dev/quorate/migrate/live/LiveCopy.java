@@ -2,6 +2,7 @@
 package dev.quorate.migrate.live;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.text.KeyText;
 import dev.quorate.migrate.Differences;
 import dev.quorate.migrate.TtlMode;
 import dev.quorate.migrate.live.LiveTarget.Job;
@@ -88,10 +89,11 @@ public final class LiveCopy {
     public LiveCopy(List<URI> endpoints, @Nullable SSLContext tls, LiveTarget target, Bytes prefix, TtlMode ttl) {
         String text = prefix.toUtf8();
         if (!text.isEmpty() && !text.startsWith("/")) {
-            throw new IllegalArgumentException("the prefix " + text + " matches no key: v2 keys begin with a slash");
+            throw new IllegalArgumentException(
+                    "the prefix " + KeyText.of(prefix) + " matches no key: v2 keys begin with a slash");
         }
         if (text.contains("/_")) {
-            throw new IllegalArgumentException("the prefix " + text
+            throw new IllegalArgumentException("the prefix " + KeyText.of(prefix)
                     + " matches only hidden keys, which a live copy does not carry: read them with a v2 client");
         }
         this.source = new V2Cluster(endpoints, tls);
@@ -210,7 +212,7 @@ public final class LiveCopy {
             saved = null;
         } else if (position < 0) {
             throw new IllegalArgumentException("the new cluster has the key "
-                    + copied.keys().first().toUtf8()
+                    + KeyText.of(copied.keys().first())
                     + " already: a live copy needs an empty target, or one that it has begun");
         }
         LargestBatch largest = new LargestBatch();
@@ -255,14 +257,14 @@ public final class LiveCopy {
         if (saved != null
                 && !(saved.cluster().equals(job.cluster()) && saved.prefix().equals(prefix))) {
             return "it is of the cluster " + saved.cluster() + " with the prefix "
-                    + saved.prefix().toUtf8() + ", not of " + job.cluster() + " with " + prefix.toUtf8();
+                    + KeyText.of(saved.prefix()) + ", not of " + job.cluster() + " with " + KeyText.of(prefix);
         }
         if (planned.index() < position) {
             return "it has reached the index " + position + ", and this source only " + planned.index();
         }
         Bytes old = planned.oldDifference(saved != null && saved.ttl() == TtlMode.KEEP);
         if (old != null) {
-            return "it differs in the key " + old.toUtf8() + ", which has not changed in this source since then";
+            return "it differs in the key " + KeyText.of(old) + ", which has not changed in this source since then";
         }
         if (saved == null && copied.hasValues() && !copied.keys().isEmpty() && !planned.hasOldMatch()) {
             return "its position does not name a source, and it has no unchanged key of this one";

@@ -11,6 +11,7 @@ import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,11 +32,17 @@ class ProtectedSourceIT {
     }
 
     private static void protect(ServerProcess etcd) throws IOException, InterruptedException {
+        etcdctl(etcd, 2, "set /a secret", "user add root:pw", "auth enable", "-u root:pw role remove guest");
+    }
+
+    private static void etcdctl(ServerProcess etcd, int api, String... commands)
+            throws IOException, InterruptedException {
         String etcdctl = TestPrograms.oldEtcdProgramOrSkip("etcdctl").toString();
-        for (String line :
-                List.of("set /a secret", "user add root:pw", "auth enable", "-u root:pw role remove guest")) {
-            List<String> command = new ArrayList<>(List.of("env", "ETCDCTL_API=2", etcdctl, "--timeout=1m"));
-            command.addAll(List.of("--total-timeout=1m", "--endpoints=http://" + etcd.endpoint()));
+        for (String line : commands) {
+            List<String> command = new ArrayList<>(List.of("env", "ETCDCTL_API=" + api, etcdctl));
+            command.add(api == 2 ? "--timeout=1m" : "--dial-timeout=1m");
+            command.add(api == 2 ? "--total-timeout=1m" : "--command-timeout=1m");
+            command.add("--endpoints=http://" + etcd.endpoint());
             command.addAll(List.of(line.split(" ", -1)));
             Program result = Program.run(command);
             assertThat(result.exitCode()).as("%s: %s", line, result).isZero();
@@ -76,6 +83,46 @@ class ProtectedSourceIT {
     }
 
     @Test
+    void theAdviceWorksIfBothStoresHaveAuthentication() throws IOException, InterruptedException {
+        try (ServerProcess etcd = startEtcd()) {
+            protect(etcd);
+            etcdctl(etcd, 3, "user add root:v3", "user grant-role root root", "auth enable");
+            etcd.stop();
+        }
+        Path data = work.resolve("data");
+        String migrate = "quoratectl migrate --data-dir DIR --dry-run";
+
+        assertThat(lines.run(migrate, data)).startsWith("0 ").contains("exist in v3 too: 1 (root);");
+        assertThat(lines.run(migrate + " --with-auth", data)).startsWith("1 ").contains("disable it in one of them");
+
+        try (ServerProcess etcd = startEtcd()) {
+            etcdctl(etcd, 3, "--user=root:v3 auth disable", "user delete root", "put any key");
+            etcd.stop();
+        }
+        assertThat(lines.run(migrate + " --with-auth", data))
+                .startsWith("0 ")
+                .contains("keys that require a login: 2;")
+                .doesNotContain("exist in v3 too");
+    }
+
+    @Test
+    void reportsHaveOneLineForEachName() throws IOException, InterruptedException {
+        Path report = work.resolve("report");
+        String line = "empty directory\t\"/a\\nb\"";
+        try (ServerProcess etcd = startEtcd();
+                Target target = new Target()) {
+            etcdctl(etcd, 2, "mkdir /a\nb");
+            assertThat(ctl(target.url(), "migrate --dry-run --report=DIR/report --from=http://" + etcd.endpoint()))
+                    .startsWith("0 ");
+            assertThat(Files.readAllLines(report)).contains(line);
+            etcd.stop();
+        }
+        assertThat(lines.run("quoratectl migrate --data-dir DIR/data --report=DIR/report", work))
+                .startsWith("0 ");
+        assertThat(Files.readAllLines(report)).containsExactly(line);
+    }
+
+    @Test
     void aLiveCopyNeedsAProtectedTargetOrTheFlag() throws IOException, InterruptedException {
         try (ServerProcess etcd = startEtcd();
                 Target target = new Target()) {
@@ -101,6 +148,12 @@ class ProtectedSourceIT {
                     "auth enable")) {
                 assertThat(ctl(target.url(), line)).startsWith("0 ");
             }
+            assertThat(ctl(target.url(), "migrate --dry-run --from=" + from))
+                    .startsWith("1 ")
+                    .contains("give one of its users with --user");
+            assertThat(ctl(target.url(), "migrate --dry-run --user=copy:pw --from=http://" + etcd.endpoint()))
+                    .startsWith("1 ")
+                    .contains("as user:password@host in --from");
             CopyRun copy = CopyRun.start(target.url(), from, "--user=copy:pw");
             assertThat(copy.stop()).as(copy.output()).isZero();
             assertThat(copy.output()).doesNotContain("without authentication");
