@@ -91,10 +91,11 @@ class EngineSwapTest {
                 .containsExactly("store-" + engine);
     }
 
-    private void assertKeepsOldStore(ThrowingCallable start, String reason) {
+    private void assertKeepsOldStore(ThrowingCallable start, String... reasons) {
         assertThatThrownBy(start)
                 .isInstanceOf(BootException.class)
-                .hasMessageContainingAll(reason, "set storage to h2")
+                .hasMessageContainingAll(reasons)
+                .hasMessageContaining("set storage to h2")
                 .hasNoCause();
         assertThat(DataDir.storedEngines(data)).containsExactly("h2");
         assertThat(data.resolve("member/store-other")).doesNotExist();
@@ -189,6 +190,7 @@ class EngineSwapTest {
         assertKeepsOldStore(
                 () -> builder.run(builder.completeConfig(), full, new StartWaits())
                         .close(),
+                "the working space of other (",
                 "free some space");
         assertServes(EmbeddedMember.on(data).storage("h2"), "h2");
     }
