@@ -40,7 +40,7 @@ final class Announcer implements Replica.Observer {
 
     /** Returns whether renewals go without hints, whose cost would grow with the square of the instances. */
     boolean skipsRenewals() {
-        return fold.format() > 1 && fold.instances.size() >= CROWD;
+        return fold.format().hasSelectiveHints() && fold.instances.size() >= CROWD;
     }
 
     void begin(Row own, Batch batch) {

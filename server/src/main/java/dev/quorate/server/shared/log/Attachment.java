@@ -28,8 +28,8 @@ final class Attachment {
         return server.identity();
     }
 
-    int format() {
-        return server.format();
+    Format format() {
+        return new Format(server.format());
     }
 
     void confirm(long row, long sentNanos, boolean hello) {

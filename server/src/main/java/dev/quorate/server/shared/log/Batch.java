@@ -130,7 +130,7 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
     static Batch decode(Row row) {
         try {
             Bytes data = row.data();
-            boolean stamped = requireFormat(new Fields(data).number()) > 1;
+            boolean stamped = new Format((int) requireFormat(new Fields(data).number())).hasStamps();
             int end = Math.max(0, data.length() - (stamped ? Long.BYTES : 0));
             Fields in = new Fields(data.slice(0, end));
             var unused = in.number();

@@ -132,8 +132,8 @@ final class Fold {
     }
 
     /** Returns the format of the last row. */
-    int format() {
-        return stampMicros == 0 ? 1 : 2;
+    Format format() {
+        return new Format(stampMicros == 0 ? 1 : 2);
     }
 
     /** Counts the present instances that read only format 1. */
@@ -159,7 +159,7 @@ final class Fold {
         }
         boolean changed = !hello.identity().equals(identities.peekLast());
         boolean raises = changed && (hello.raises() || !identities.isEmpty());
-        if (format() == 1 && (raises || hello.floor() != 0)) {
+        if (!format().hasJumps() && (raises || hello.floor() != 0)) {
             add(
                     LogCommand.RAISE.entry(revisionAt(batch.progress().clockMicros()), hello.floor(), raises ? 1 : 0),
                     entries);
@@ -220,7 +220,7 @@ final class Fold {
 
     Bytes encode() {
         ProtoWriter out = new ProtoWriter();
-        if (format() > 1) {
+        if (format().hasStamps()) {
             out.bytesAlways(2, Fields.of(stampMicros).toBytes());
         }
         Fields.add(out, position.row()).bytesAlways(2, position.link());

@@ -31,8 +31,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The protocol of one instance, through its {@linkplain Phase phases}. Confined to the {@link Loop}, except for the
- * status and the problems.
+ * The protocol of one instance, through its {@linkplain Phase phases}. {@link #work} chooses the next step.
+ *
+ * <ol>
+ *   <li><b>Load</b> the newest snapshot, with the {@link SnapshotLoader}.
+ *   <li><b>Catch up</b> with the later rows ({@link #query}).
+ *   <li><b>Join</b> with a {@link #hello}, which moves the revision if that is due, and then {@link #serve}.
+ *   <li><b>Append</b> proposals, chores and heartbeats, one batch at a time ({@link #appendIfDue}), and query for
+ *       reads, hints and polls. The leader also runs the {@link SnapshotKeeper}.
+ *   <li><b>Check each answer.</b> After a new identity, the instance joins again ({@link #meet}). If the log does not
+ *       continue the last applied row, it loads again. Otherwise it applies the new rows ({@link #take}).
+ *   <li><b>Leave</b> with a last batch.
+ * </ol>
+ *
+ * <p>Confined to the {@link Loop}, except for the status and the problems.
  */
 final class Participant implements SnapshotLoader.Host {
     private static final Logger LOG = Logs.of(Participant.class);
@@ -41,7 +53,6 @@ final class Participant implements SnapshotLoader.Host {
     /** A deposed primary may still answer queries. Only an append shows that a server is the primary. */
     private static final long CONFIRMATION_NANOS = 15 * Loop.SECOND;
 
-    private static final long OUTAGE_NANOS = 2 * Loop.SECOND;
     private static final long CLOCK_TOLERANCE_MICROS = TimeUnit.MINUTES.toMicros(1);
     private static final int APPLIED_ENTRIES_MAX = 256;
 
@@ -63,6 +74,7 @@ final class Participant implements SnapshotLoader.Host {
     private final SnapshotKeeper keeper;
     private final Lane queries;
     private final Lane appends;
+    private final Outage outage;
     private final ReplacedServers replaced = new ReplacedServers();
     private final Losses losses = new Losses();
     private volatile SharedConsensus.Contact contact;
@@ -76,15 +88,10 @@ final class Participant implements SnapshotLoader.Host {
     private boolean leaving;
     private boolean triedBypass; // since the last query
 
-    private long appendDueNanos; // since when an append should have succeeded
     private long currentNanos; // all rows that were durable at this time are applied
     private boolean hintsWork;
     private boolean pollDue;
     private boolean appendDue;
-    private long outageNanos; // of an outage that the next batch logs, to give the leases time on all instances
-    private long sentOutageNanos; // of the one in the open batch
-    private long appendedTerm; // after the last own append that has succeeded
-    private boolean led; // in that term
 
     Participant(
             long self, SharedConsensus.Ports ports, LogOptions options, Loop loop, Outbox outbox, PendingReads reads) {
@@ -104,7 +111,7 @@ final class Participant implements SnapshotLoader.Host {
         appends = new Lane(loop, ports.random());
         status = new ConsensusStatus(self, 0, 0, 0, 0, 0);
         currentNanos = loop.now();
-        appendDueNanos = currentNanos;
+        outage = new Outage(currentNanos);
         contact = new SharedConsensus.Contact(true, currentNanos, 0, 0, 0);
     }
 
@@ -127,7 +134,7 @@ final class Participant implements SnapshotLoader.Host {
     }
 
     void waited(long nanos) {
-        phase = phase.with(phase.unlogged().waited(nanos));
+        phase = phase.waited(nanos);
     }
 
     /** Rejoins with a hello that raises the revision and compacts, as after a loss. Returns the new revision. */
@@ -135,7 +142,7 @@ final class Participant implements SnapshotLoader.Host {
         LOG.atWarn()
                 .addKeyValue("revision", replica.revision())
                 .log("discarding the history on request, so all watches end as compacted");
-        phase = phase.with(phase.unlogged().above(replica.revision(), true));
+        phase = phase.joinAbove(replica.revision(), true);
         attach(attachment.server);
         return served;
     }
@@ -165,7 +172,7 @@ final class Participant implements SnapshotLoader.Host {
             appendDue |= owesInterests();
             presence.logQuota();
         }
-        if (!isServing() && trouble() != null) {
+        if (trouble() != null) {
             waited(Math.max(1, Math.max(queries.waitedNanos(), appends.waitedNanos())));
         }
         problems = findProblems(now);
@@ -173,21 +180,17 @@ final class Participant implements SnapshotLoader.Host {
                 trouble() == null,
                 currentNanos,
                 losses.count(),
-                isJoined() ? attachment.format() : 0,
+                isJoined() ? attachment.format().number() : 0,
                 fold.outdatedInstances());
     }
 
     /** An instance that gets no hints polls, and needs none. */
     private boolean owesInterests() {
-        return attachment.format() > 1 && announcer.hasHeard() && interests.isDue(loop.now());
+        return attachment.format().hasSelectiveHints() && announcer.hasHeard() && interests.isDue(loop.now());
     }
 
     private long row() {
         return fold.position.row();
-    }
-
-    private boolean isServing() {
-        return phase instanceof Phase.Serving;
     }
 
     private boolean leads() {
@@ -201,6 +204,13 @@ final class Participant implements SnapshotLoader.Host {
     /** Returns whether the own hello under the current identity is applied, and with it any raise that was due. */
     private boolean isJoined() {
         return attachment.helloRow != 0 && row() >= attachment.helloRow && fold.instances.containsKey(self);
+    }
+
+    /** Moves between serving and rejoining. Called after each event that may change {@link #isJoined}. */
+    private void updatePhase() {
+        if (phase.isActive()) {
+            phase = isJoined() ? new Phase.Serving() : new Phase.Rejoining();
+        }
     }
 
     private boolean mayConfirmReads() {
@@ -250,7 +260,7 @@ final class Participant implements SnapshotLoader.Host {
      * is pending, its answer leads to the next one.
      */
     void send() {
-        if (!isServing() || leaving || !isJoined() || queries.failure() != null) {
+        if (!(phase instanceof Phase.Serving) || leaving || queries.failure() != null) {
             loop.wake();
             return;
         }
@@ -267,7 +277,7 @@ final class Participant implements SnapshotLoader.Host {
         losses.recovered();
         presence.inherit(attachment.server.clockMicros(), loop.now());
         if (leads() || presence.isLeaderSilent(loop.now())) {
-            outageNanos = Math.max(outageNanos, facts.waitedNanos());
+            outage.log(facts.waitedNanos());
         }
         replica.resume(fold.quota());
         presence.logQuota();
@@ -336,15 +346,14 @@ final class Participant implements SnapshotLoader.Host {
             }
             return;
         }
-        if (!outbox.isOpen() && (appendDue || outageNanos > 0 || leaves || outbox.hasProposals())) {
+        if (!outbox.isOpen() && (appendDue || outage.isUnlogged() || leaves || outbox.hasProposals())) {
             outbox.open(chores(leaves), now);
-            sentOutageNanos = outageNanos;
-            outageNanos = 0;
+            outage.batchOpened();
         }
         if (outbox.isOpen()) {
             List<Batch.Item> items = outbox.items(now);
             if (items.isEmpty()) { // the batch may have timed out
-                outageNanos = Math.max(outageNanos, sentOutageNanos);
+                outage.batchEmptied();
             }
             append(Objects.requireNonNull(fold.instances.get(self)).session(), outbox.sequence(), items);
         }
@@ -354,14 +363,11 @@ final class Participant implements SnapshotLoader.Host {
     private List<Batch.Item> chores(boolean leaves) {
         List<Batch.Item> own = new ArrayList<>(presence.dueItems(currentNanos));
         if (leads()) { // the time before an outage counts only if it is logged first
-            replica.leaseCommands(leaves || outageNanos > 0)
+            replica.leaseCommands(leaves || outage.isUnlogged())
                     .forEach(command -> own.add(new Batch.Item(Batch.Type.COMMAND, fold.term, command)));
         }
-        if (outageNanos > 0) {
-            Bytes outage = attachment.format() == 1
-                    ? LogCommand.OUTAGE.entry()
-                    : LogCommand.STALL.entry(TimeUnit.NANOSECONDS.toMillis(outageNanos));
-            own.add(new Batch.Item(Batch.Type.COMMAND, 0, outage));
+        if (outage.isUnlogged()) {
+            own.add(outage.item(attachment.format()));
         }
         if (appendDue && owesInterests()) {
             own.add(interests.item(loop.now()));
@@ -378,26 +384,28 @@ final class Participant implements SnapshotLoader.Host {
             limits = new Replica.Limits(
                     0, limits.configured() == 0 ? limits.initial() : limits.configured(), limits.capacity());
         } else {
-            SnapshotLoader.requireQuota(replica, fold.quotaWith(limits));
+            loader.requireQuota(fold.quotaWith(limits));
         }
-        boolean raises = attachment.format() == 1 || phase.unlogged().compacts();
+        boolean raises = !attachment.format().hasJumps() || phase.unlogged().compacts();
         return new Batch.Hello(attachment.identity(), phase.unlogged().floor(), raises, limits, replica.memberRecord());
     }
 
     private void append(long session, long sequence, List<Batch.Item> items) {
         Position known = fold.position;
         long sentNanos = loop.now();
-        appendDueNanos = sentNanos - appendDueNanos < 0 ? sentNanos : appendDueNanos;
+        outage.appending(sentNanos);
         var progress = new Batch.Progress(
                 known.row(), fold.index, replica.sumAt(fold.index).orElseThrow(), attachment.server.clockMicros());
-        Bytes data = new Batch(self, session, sequence, progress, items, 0).encode(attachment.format());
-        boolean announces = session == 0 || (attachment.format() == 1 && !items.isEmpty());
+        Format format = attachment.format();
+        Bytes data = new Batch(self, session, sequence, progress, items, 0).encode(format.number());
+        boolean announces = session == 0 || (!format.hasSelectiveHints() && !items.isEmpty());
         appends.await(log.append(attachment.identity(), known, data, announces), tail -> {
-            long tookNanos = loop.now() - appendDueNanos;
+            long tookNanos = outage.elapsedNanos(loop.now());
             boolean confirmed = meet(tail.server()) && tail.appended() != 0;
             if (confirmed) {
                 replaced.confirmedBy(attachment.identity());
                 attachment.confirm(tail.appended(), sentNanos, session == 0);
+                updatePhase();
             }
             if (take(known, tail, sentNanos) && confirmed) {
                 appended(tookNanos);
@@ -406,23 +414,22 @@ final class Participant implements SnapshotLoader.Host {
     }
 
     private void appended(long tookNanos) {
-        boolean outage = tookNanos > OUTAGE_NANOS;
-        if (outage) {
+        boolean late = tookNanos > Outage.MIN_NANOS;
+        boolean timed = attachment.format().hasTimedOutages();
+        if (late) {
             // A new leader may not have seen the outage. If the leader has kept writing, only this instance was
             // disconnected.
-            boolean leaderFailed = fold.term != appendedTerm || presence.isLeaderSilent(loop.now());
+            boolean leaderFailed = !outage.beganInTerm(fold.term) || presence.isLeaderSilent(loop.now());
             // A leader that a stall has deposed logs the outage, since its successor has measured only a part of it.
-            boolean deposed = led && attachment.format() > 1;
-            if (isServing() && (leads() || deposed || (leaderFailed && appends.failure() != null))) {
-                outageNanos = Math.max(outageNanos, tookNanos);
+            boolean deposed = timed && outage.beganAsLeader();
+            if (phase.isActive() && (leads() || deposed || (leaderFailed && appends.failure() != null))) {
+                outage.log(tookNanos);
             }
             presence.excuseAll(loop.now());
         }
-        appendedTerm = fold.term;
-        led = leads();
-        long stalledNanos = outage || appends.failure() != null ? Math.max(1, tookNanos) : 0;
-        appendDue = isServing() && replica.appended(stalledNanos, outage && attachment.format() == 1, leads());
-        appendDueNanos = loop.now() + heartbeatNanos();
+        long stalledNanos = late || appends.failure() != null ? Math.max(1, tookNanos) : 0;
+        appendDue = phase.isActive() && replica.appended(stalledNanos, late && !timed, leads());
+        outage.appended(fold.term, leads(), loop.now() + heartbeatNanos());
     }
 
     /** Takes note of the server that has answered. Returns whether it has the same identity as before. */
@@ -435,9 +442,9 @@ final class Participant implements SnapshotLoader.Host {
             log.reconnect(); // other connections may lead to another server
             replaced.requireCurrent(answering.identity(), fold.identities);
             LOG.warn(
-                    answering.format() == 1
-                            ? "the database was restarted, restored or replaced, so the revision is raised and watches end as compacted"
-                            : "the database was restarted, restored, replaced or upgraded, so the revision jumps");
+                    new Format(answering.format()).hasJumps()
+                            ? "the database was restarted, restored, replaced or upgraded, so the revision jumps"
+                            : "the database was restarted, restored or replaced, so the revision is raised and watches end as compacted");
         }
         presence.excuseAll(loop.now());
         attach(answering);
@@ -452,6 +459,7 @@ final class Participant implements SnapshotLoader.Host {
         keeper.corruption.forget();
         reads.forgetAnswers();
         attachment = new Attachment(server);
+        updatePhase();
     }
 
     /** Applies the new rows of an answer. Returns false if it does not continue the position that the call had. */
@@ -497,7 +505,7 @@ final class Participant implements SnapshotLoader.Host {
             if (attachment.blocked) {
                 break;
             }
-            boolean observed = own && attachment.format() > 1;
+            boolean observed = own && attachment.format().hasSelectiveHints();
             if (observed || entries.size() >= APPLIED_ENTRIES_MAX) {
                 apply(entries, batches.subList(compared, next));
                 entries = new ArrayList<>();
@@ -507,6 +515,7 @@ final class Participant implements SnapshotLoader.Host {
                 interests.take(batch);
             }
             fold.next(rows.get(next), batch, entries, own ? outbox::fenced : item -> {});
+            updatePhase();
             if (own) {
                 outbox.settle();
             }
@@ -579,7 +588,7 @@ final class Participant implements SnapshotLoader.Host {
     private void suspend(long revision) {
         boolean witness = ready.isDone();
         if (witness || revision > 1) {
-            phase = phase.with(phase.unlogged().above(witness ? replica.suspend(revision) : revision, witness));
+            phase = phase.joinAbove(witness ? replica.suspend(revision) : revision, witness);
             attachment.helloRow = 0;
         }
     }
@@ -588,7 +597,8 @@ final class Participant implements SnapshotLoader.Host {
     @Override
     public void loading(Server answering, Position position) {
         meet(answering);
-        if (attachment.format() == 1 && (!verifiedIdentity.equals(attachment.identity()) || position.row() <= row())) {
+        if (!attachment.format().hasJumps()
+                && (!verifiedIdentity.equals(attachment.identity()) || position.row() <= row())) {
             suspect(replica.revision());
             suspend(replica.revision());
         }
@@ -604,7 +614,7 @@ final class Participant implements SnapshotLoader.Host {
     public void loaded(long formerRevision, boolean skippedCorrupt) {
         phase = new Phase.Joining(phase.unlogged());
         verifiedIdentity = attachment.identity();
-        switch (attachment.format() == 1 ? Replica.Fate.KEPT : replica.fateOf(formerRevision)) {
+        switch (attachment.format().hasJumps() ? replica.fateOf(formerRevision) : Replica.Fate.KEPT) {
             case LOST -> lose(formerRevision, "writes that this instance had applied up to");
             case UNKNOWN -> suspect(formerRevision);
             case KEPT -> {}
@@ -624,9 +634,10 @@ final class Participant implements SnapshotLoader.Host {
     /** An instance that cannot serve reports no leader, which health checks and clients understand. */
     private void publishStatus() {
         ConsensusStatus before = status;
-        long leader = isServing() && trouble() == null ? fold.leader : 0;
-        // In format 2, the reported term must not fall while a reload replays rows of earlier terms.
-        long term = isServing() || attachment.format() == 1 ? fold.term : Math.max(fold.term, before.term());
+        long leader = phase.isActive() && trouble() == null ? fold.leader : 0;
+        // With jumps, the reported term must not fall while a reload replays rows of earlier terms.
+        long term =
+                phase.isActive() || !attachment.format().hasJumps() ? fold.term : Math.max(fold.term, before.term());
         boolean changed = leader != before.leaderId() || term != before.term();
         if (changed || fold.index != before.lastIndex()) {
             status = new ConsensusStatus(self, leader, term, fold.index, fold.index, fold.index);

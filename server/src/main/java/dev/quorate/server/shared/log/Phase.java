@@ -5,13 +5,14 @@ package dev.quorate.server.shared.log;
  * The state of an instance's local store.
  *
  * <pre>
- * Loading ── a snapshot is installed ──► Joining ── the own hello is applied ──► Serving
- *    ▲                                                                             │
- *    └──────────────────── the last applied row is lost or truncated ──────────────┘
+ * Loading   ── a snapshot is installed ────────────────────────────► Joining
+ * Joining   ── the own hello is applied ───────────────────────────► Serving
+ * Serving   ── a new identity answers, or the instance is dropped ─► Rejoining
+ * Rejoining ── the own hello is applied ───────────────────────────► Serving
  * </pre>
  *
- * <p>A new identity of the database changes no phase. It only replaces the {@link Attachment}. An instance that
- * discards the history on request goes back to {@code Joining}.
+ * <p>Each phase leads to {@code Loading} if the last applied row is lost or truncated. An active instance that discards
+ * the history on request goes back to {@code Joining}.
  */
 sealed interface Phase {
     /**
@@ -33,10 +34,27 @@ sealed interface Phase {
         }
     }
 
-    Unlogged unlogged();
+    default Unlogged unlogged() {
+        return Unlogged.NONE;
+    }
 
-    /** Returns the phase that follows if the instance has these facts to log. */
-    default Phase with(Unlogged facts) {
+    /** Returns whether the instance reports a leader, and times the leases. */
+    default boolean isActive() {
+        return this instanceof Serving || this instanceof Rejoining;
+    }
+
+    /** Returns the phase whose hello moves the store above a revision. An active instance stops serving until then. */
+    default Phase joinAbove(long revision, boolean compact) {
+        Unlogged facts = unlogged().above(revision, compact);
+        return this instanceof Loading ? new Loading(facts) : new Joining(facts);
+    }
+
+    /** Returns this phase after a wait for the database. An active instance measures an {@link Outage} instead. */
+    default Phase waited(long nanos) {
+        if (isActive()) {
+            return this;
+        }
+        Unlogged facts = unlogged().waited(nanos);
         return this instanceof Loading ? new Loading(facts) : new Joining(facts);
     }
 
@@ -46,11 +64,9 @@ sealed interface Phase {
     /** Catches up with the log, and then appends a hello. */
     record Joining(Unlogged unlogged) implements Phase {}
 
-    /** Reports a leader, and times the leases. */
-    record Serving() implements Phase {
-        @Override
-        public Unlogged unlogged() {
-            return Unlogged.NONE;
-        }
-    }
+    /** Appends proposals, and confirms reads. */
+    record Serving() implements Phase {}
+
+    /** Keeps its store, watches and lease timers, but proposals and reads wait for a new hello. */
+    record Rejoining() implements Phase {}
 }

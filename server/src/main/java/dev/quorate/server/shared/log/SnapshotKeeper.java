@@ -222,7 +222,8 @@ final class SnapshotKeeper {
     }
 
     private StoredSnapshot uploaded() {
-        Bytes manifest = new Manifest(logBytes, sizeBytes, written.link()).encode(fold.format());
+        Bytes manifest = new Manifest(logBytes, sizeBytes, written.link())
+                .encode(fold.format().number());
         return new StoredSnapshot(id, position, parts(), manifest);
     }
 

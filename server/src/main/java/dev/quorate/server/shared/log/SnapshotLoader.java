@@ -142,7 +142,7 @@ final class SnapshotLoader {
     }
 
     /** Throws unless the instance can hold the quota or, if that is a small default, twice the current data. */
-    static void requireQuota(Replica replica, long quota) {
+    void requireQuota(long quota) {
         if (replica.limits().configured() != 0 || quota > Replica.MEMORY_QUOTA_BYTES) {
             requireCapacity(replica, "the quota of the store has", quota, 1);
         } else if (quota > replica.limits().capacity()) {

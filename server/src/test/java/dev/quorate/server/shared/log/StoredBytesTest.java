@@ -100,7 +100,7 @@ class StoredBytesTest {
         restored.restore(stored);
         assertThat(restored.encode()).isEqualTo(stored);
         assertThat(restored.outdatedInstances()).isOne();
-        assertThat(new Manifest(3, 4, Bytes.utf8("d")).encode(restored.format()))
+        assertThat(new Manifest(3, 4, Bytes.utf8("d")).encode(restored.format().number()))
                 .isEqualTo(hex("080" + format + "0803 0804 120164"));
     }
 }
