@@ -8,7 +8,12 @@ import org.apiguardian.api.API;
 @API(status = API.Status.INTERNAL)
 public enum LogKind {
     RAFT,
-    DATABASE(Trait.EXPIRES_LEASES, Trait.READABLE_BY_OTHERS, Trait.HOLDS_STORE, Trait.REPORTS_OUTAGES);
+    DATABASE(
+            Trait.EXPIRES_LEASES,
+            Trait.READABLE_BY_OTHERS,
+            Trait.HOLDS_STORE,
+            Trait.DELAYS_COPIES,
+            Trait.REPORTS_OUTAGES);
 
     /** A capability or property of a log to which a member adapts. */
     public enum Trait {
@@ -18,6 +23,8 @@ public enum LogKind {
         READABLE_BY_OTHERS,
         /** Each member loads a disposable copy of the store from the log, and members come and go at any time. */
         HOLDS_STORE,
+        /** A member learns of the writes of others late, unless it asks the log. */
+        DELAYS_COPIES,
         /** The log reports the cause of an outage, which health checks show in place of "no leader". */
         REPORTS_OUTAGES
     }

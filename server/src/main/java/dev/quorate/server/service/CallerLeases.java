@@ -69,6 +69,10 @@ record CallerLeases(LeaseService service, Access access, Lessor lessor, LeaseKee
 
     @Override
     public CompletableFuture<LeaseLeasesResponse> leases() {
+        return service.copy.whenCurrent(this::permittedLeases); // the check must see the same leases as the list
+    }
+
+    private CompletableFuture<LeaseLeasesResponse> permittedLeases() {
         return access.checked(
                 (auth, caller) -> {
                     Access.requireUser(caller);
@@ -76,6 +80,6 @@ record CallerLeases(LeaseService service, Access access, Lessor lessor, LeaseKee
                         lessor.list().forEach(id -> requireKeys(auth, caller, id, false));
                     }
                 },
-                service::leases);
+                service::localLeases);
     }
 }

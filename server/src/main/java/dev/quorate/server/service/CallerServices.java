@@ -49,7 +49,10 @@ final class CallerServices implements Services {
 
     @Override
     public Watches watches() {
-        return new CallerWatches(all.watches(), access, all.faults());
+        Watches checked = new CallerWatches(all.watches(), access, all.faults());
+        return all.copy.lags() && !access.caller().trusted() // an embedded watch is registered when its call returns
+                ? onAvailable -> new CurrentWatchStream(checked.open(onAvailable), all.copy, access, all.faults())
+                : checked;
     }
 
     @Override

@@ -65,6 +65,7 @@ public final class KvService implements Kv {
     private final Access access;
     private final Replication replication;
     private final LinearizableReads reads;
+    private final LocalCopy copy;
     private final Headers headers;
     private final QuotaAlarmer quota;
     private final KeyMemory keyMemory;
@@ -83,7 +84,9 @@ public final class KvService implements Kv {
             Headers headers,
             QuotaAlarmer quota,
             MemberSettings settings,
-            Access access) {
+            Access access,
+            LocalCopy copy) {
+        this.copy = copy;
         this.store = state.store();
         this.engine = state.engine();
         this.access = access;
@@ -108,6 +111,7 @@ public final class KvService implements Kv {
         this.access = access;
         this.replication = shared.replication;
         this.reads = shared.reads;
+        this.copy = shared.copy;
         this.headers = shared.headers;
         this.compactor = shared.compactor;
         this.quota = shared.quota;
@@ -146,20 +150,18 @@ public final class KvService implements Kv {
         counts.range();
         long start = times.now();
         Supplier<Identity> reader = access.reader();
-        if (request.serializable() && !access.isOpen()) {
-            return access.afterLogin(() -> reads.readRows(
-                    false,
-                    access.address(),
-                    request,
-                    () -> timedRange(reader, request, start),
-                    () -> isShort(request)));
-        }
-        return reads.readRows(
+        Supplier<CompletableFuture<RangeResponse>> read = () -> reads.readRows(
                 !request.serializable(),
                 access.address(),
                 request,
                 () -> timedRange(reader, request, start),
                 () -> isShort(request));
+        return request.serializable() ? whenKnown(request.revision(), read) : read.get();
+    }
+
+    /** Starts a read once this member has the login of its caller, and a revision; 0 for a linearizable read. */
+    private <T> CompletableFuture<T> whenKnown(long revision, Supplier<CompletableFuture<T>> read) {
+        return access.afterLogin(() -> copy.whenAt(revision, read));
     }
 
     /** Reads the first keys of a range until they reach a size. Checks no permission. */
@@ -218,14 +220,14 @@ public final class KvService implements Kv {
             return CompletableFuture.failedFuture(e);
         }
         Supplier<Identity> reader = access.reader();
-        return access.afterLogin(() -> reads.read(
-                !request.serializable(),
-                () -> {
-                    AuthState auth = access.check(reader, request);
-                    return withHeaders(
-                            store.rangeStream(request, streamChunkBytes, memory.shareBytes() / PAGES_IN_SHARE), auth);
-                },
-                () -> true));
+        Supplier<RangeStream> read = () -> {
+            AuthState auth = access.check(reader, request);
+            return withHeaders(
+                    store.rangeStream(request, streamChunkBytes, memory.shareBytes() / PAGES_IN_SHARE), auth);
+        };
+        return whenKnown(
+                request.serializable() ? request.revision() : 0,
+                () -> reads.read(!request.serializable(), read, () -> true));
     }
 
     private RangeStream withHeaders(RangeStream chunks, AuthState auth) {
@@ -302,14 +304,24 @@ public final class KvService implements Kv {
         if (TxnExecutor.isReadOnly(request)) {
             long start = times.now();
             Supplier<Identity> reader = access.reader();
-            return access.afterLogin(() -> reads.readRows(
-                    !TxnExecutor.isSerializable(request),
-                    access.address(),
-                    request,
-                    () -> timedRead(reader, request, start),
-                    () -> isShort(request)));
+            boolean serializable = TxnExecutor.isSerializable(request);
+            return whenKnown(
+                    serializable ? Math.max(lastRevision(request.success()), lastRevision(request.failure())) : 0,
+                    () -> reads.readRows(
+                            !serializable,
+                            access.address(),
+                            request,
+                            () -> timedRead(reader, request, start),
+                            () -> isShort(request)));
         }
         return admit(request, () -> propose.apply(new Command.Txn(request)));
+    }
+
+    private static long lastRevision(List<RequestOp> ranges) {
+        return ranges.stream()
+                .mapToLong(op -> op instanceof RangeRequest range ? range.revision() : 0)
+                .max()
+                .orElse(0);
     }
 
     private TxnResponse timedRead(Supplier<Identity> reader, TxnRequest request, long startNanos) {

@@ -65,6 +65,7 @@ public final class MaintenanceService implements Maintenance {
     private final Consumer<Throwable> onFailure;
     private final Executor pool;
     private final LinearizableReads reads;
+    private final LocalCopy copy;
     private final Stopwatch hashes;
     private final Stopwatch revisionHashes;
     private final Stopwatch defragmentationTimes;
@@ -82,7 +83,8 @@ public final class MaintenanceService implements Maintenance {
             LeaderTransfers transfers,
             Headers headers,
             Defragmentations defragmentations,
-            Environment environment) {
+            Environment environment,
+            LocalCopy copy) {
         Clock clock = environment.clock();
         Metrics metrics = environment.metrics();
         this.engine = state.engine();
@@ -98,6 +100,7 @@ public final class MaintenanceService implements Maintenance {
         this.onFailure = state.onStorageFailure();
         this.pool = environment.pools().maintenance();
         this.reads = replication.reads();
+        this.copy = copy;
         this.roster = replication.roster();
         this.transfers = transfers;
         this.defragmentations = defragmentations;
@@ -210,6 +213,10 @@ public final class MaintenanceService implements Maintenance {
 
     @Override
     public CompletableFuture<HashKvResponse> hashKv(long revision) {
+        return copy.whenAt(revision, () -> localHashKv(revision));
+    }
+
+    private CompletableFuture<HashKvResponse> localHashKv(long revision) {
         return reads.runMaintenance(() -> {
             HashKvResponse response = revisionHashes.time(() -> store.hashKv(revision));
             return new HashKvResponse(
