@@ -244,7 +244,7 @@ public final class MaintenanceService implements Maintenance {
 
     @Override
     public CompletableFuture<SnapshotStream> snapshot() {
-        return snapshots.open();
+        return copy.whenCurrent(snapshots::open);
     }
 
     @Override
