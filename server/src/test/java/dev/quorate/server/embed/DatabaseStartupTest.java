@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.Quorate;
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.raft.spi.FakeDatabase;
@@ -194,6 +195,34 @@ class DatabaseStartupTest {
             }
             assertThatThrownBy(small::start).hasMessageContainingAll("twice the data", "raise the heap size");
         }
+    }
+
+    @Tag("slow")
+    @Test
+    void keepsOneGenerationOfTheHistoryInARollout() {
+        long seen;
+        try (EmbeddedMember old = instance().memoryBytes(256 << 20).start()) {
+            for (int key = 0; key < 80; key++) {
+                assertThat(accepts(old, "fill/" + key)).isTrue();
+            }
+            seen = put(old, KEY);
+            for (int write = 0; write < 300; write++) {
+                put(old, KEY);
+            }
+        }
+        try (EmbeddedMember next = instance().memoryBytes(256 << 20).start()) {
+            await(() -> put(next, KEY) > 0 && !keeps(next, seen - 70));
+            assertThat(keeps(next, seen - 48)).as("the last 3 MiB").isTrue();
+        }
+    }
+
+    private static boolean keeps(EmbeddedMember member, long revision) {
+        return member.kv()
+                .range(RangeRequest.builder(KeyRange.single(KEY))
+                        .revision(revision)
+                        .build())
+                .handle((done, failure) -> failure == null)
+                .join();
     }
 
     @Tag("slow")

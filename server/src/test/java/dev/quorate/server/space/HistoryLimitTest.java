@@ -29,6 +29,7 @@ class HistoryLimitTest {
     private long compacted;
     private Gaps gaps = Gaps.NONE;
     private long sizeBytes;
+    private long revisionBytes = MIB / 16; // in the history from before a start
     private long quotaBytes = 2048 * MIB;
     private long nanos;
     private final MemoryShare keys = new MemoryShare(9 * MIB);
@@ -52,6 +53,12 @@ class HistoryLimitTest {
             @Override
             public long compactRevision() {
                 return compacted;
+            }
+
+            @Override
+            public long revisionBefore(long bytes) {
+                long revisions = bytes / revisionBytes;
+                return revisions < gaps.count(compacted, revision) ? gaps.back(revision, revisions) : 0;
             }
 
             @Override
@@ -161,14 +168,22 @@ class HistoryLimitTest {
         assertThat(write(1, 0)).isEqualTo(expected);
     }
 
-    @Test
-    void halvesAnInheritedHistoryAcrossAJump() {
+    @ParameterizedTest
+    @CsvSource({
+        "1, 0, 0, 36", // a generation has 64 MiB
+        "1984, 0, 92, 92", // an eighth of the free quota
+        "1, 1, 0, 36",
+        "1, 5, 100, 100" // an eighth of the free memory
+    })
+    void keepsOneGenerationOfAnInheritedHistory(long sizeMib, long keysMib, long atOnce, long afterAWrite) {
         alone = false;
         shortLived = true;
-        revision = 99;
-        sizeBytes = 64 * MIB;
-        assertThat(jump()).isZero();
-        assertThat(write(1, 0)).isEqualTo(50);
+        revision = 100;
+        revisionBytes = MIB;
+        sizeBytes = sizeMib * MIB;
+        keys.reservation().set(keysMib * MIB);
+        assertThat(write(0, 0)).isEqualTo(atOnce);
+        assertThat(write(1, 0)).isEqualTo(afterAWrite);
     }
 
     @Test
