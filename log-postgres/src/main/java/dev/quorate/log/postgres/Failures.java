@@ -87,7 +87,7 @@ final class Failures {
             new Rule(
                     "QS002",
                     Kind.UNUSABLE,
-                    "let the URL lead to the former store again, or restart this instance to use the new one"),
+                    "keep this instance running, because it may have the last copy of the former store, and save that with \"quoratectl snapshot save\" (in an application, with Snapshots.save). Then let the URL lead to the former store again, or stop the instances of the new one and restore the whole schema from a backup. To use the new store instead, restart this instance after the snapshot"),
             UNREADABLE,
             new Rule("QS003", Kind.UNUSABLE, "upgrade Quorate on this instance"),
             new Rule(

@@ -10,6 +10,7 @@ import java.util.Objects;
 
 /** The schema of one store. In all SQL, {@code "quorate"} stands for its name. */
 final class Schema {
+    private static final System.Logger LOG = System.getLogger(PostgresDatabase.class.getName());
     private static final int TABLES = 5;
 
     /** Reads only the catalog, which needs no privilege. */
@@ -61,6 +62,9 @@ final class Schema {
             }
             try {
                 session.execute(qualify(creation()));
+                LOG.log(
+                        System.Logger.Level.INFO,
+                        "the schema " + quoted + " held no store, so an empty one was created, without authentication");
             } catch (SQLException e) {
                 // Above READ COMMITTED, the script does not see a store that was created while it waited for its lock.
                 if (!String.valueOf(e.getSQLState()).matches("42P0[67]|23505") || !exists(session)) {
