@@ -18,6 +18,7 @@ import dev.quorate.api.model.EmptyRequest;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.Permission;
 import dev.quorate.api.rpc.AuthMethods;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,9 @@ record RemoteAuth(Calls calls) implements Auth {
 
     @Override
     public CompletableFuture<AuthenticateResponse> authenticate(String name, String password) {
-        return calls.as("").call(AuthMethods.AUTHENTICATE, new AuthenticateRequest(name, password));
+        // A proxy passes its caller's token on, so that an instance without its database does not replace it.
+        return calls.as(Objects.requireNonNullElse(calls.token(), ""))
+                .call(AuthMethods.AUTHENTICATE, new AuthenticateRequest(name, password));
     }
 
     @Override

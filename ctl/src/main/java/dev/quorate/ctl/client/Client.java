@@ -57,6 +57,12 @@ public final class Client implements AutoCloseable {
      * @throws IllegalArgumentException if there is no endpoint
      */
     public static Client create(ClientSettings settings, Consumer<String> warnings) throws IOException {
+        return create(settings, warnings, false);
+    }
+
+    /** @param forSnapshot whether a login that permits only a snapshot is enough */
+    public static Client create(ClientSettings settings, Consumer<String> warnings, boolean forSnapshot)
+            throws IOException {
         Map<String, Channel> channels = new HashMap<>();
         for (String endpoint : settings.endpoints()) {
             channels.put(endpoint, settings.channels().open(endpoint));
@@ -69,7 +75,11 @@ public final class Client implements AutoCloseable {
                 new RemoteSettings(
                         loginLimit, settings.credentials(), true, false, Duration.ZERO, warnings, scheduler));
         try {
-            await(remote.logIn());
+            if (forSnapshot) {
+                await(remote.logInForSnapshot());
+            } else {
+                await(remote.logIn());
+            }
         } catch (EtcdException e) {
             EtcdException explained = explained(e, remote);
             remote.close();

@@ -104,6 +104,11 @@ public final class Session {
         return client().within(deadline);
     }
 
+    /** Creates a client without a time limit that can save a snapshot even if the instance has lost its database. */
+    public Client snapshotClient() {
+        return client(settings, true);
+    }
+
     /** Creates a client on which the time limit of the command applies to each call separately. */
     public Client timedCalls() {
         return client().withinEach(this::commandDeadline);
@@ -120,8 +125,12 @@ public final class Session {
      * @throws ExitException if a certificate cannot be read or the authentication fails
      */
     public Client client(ClientSettings other) {
+        return client(other, false);
+    }
+
+    private Client client(ClientSettings other, boolean forSnapshot) {
         try {
-            Client client = Client.create(other, this::warn);
+            Client client = Client.create(other, this::warn, forSnapshot);
             console.resources().add(client::close);
             return client;
         } catch (IOException e) {

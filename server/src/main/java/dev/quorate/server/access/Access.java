@@ -8,6 +8,7 @@ import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.RequestOp;
+import dev.quorate.api.security.SnapshotToken;
 import dev.quorate.api.text.AddressText;
 import dev.quorate.auth.AuthState;
 import dev.quorate.auth.Identity;
@@ -148,6 +149,9 @@ public final class Access implements KeyMemory.Permissions {
 
     /** Executes a request with the identity of the caller. */
     private <T> CompletableFuture<T> identified(Function<Identity, CompletableFuture<T>> request) {
+        if (SnapshotToken.is(caller.token())) {
+            return refuseSnapshotToken();
+        }
         if (control.mayBeTooEarly(caller)) {
             return control.replication().reads().confirm().thenCompose(applied -> request.apply(identity()));
         }
@@ -156,6 +160,13 @@ public final class Access implements KeyMemory.Permissions {
         } catch (EtcdException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Waits for the database first. Otherwise the client would log in again at once, and use up its attempts. */
+    private <T> CompletableFuture<T> refuseSnapshotToken() {
+        return control.replication().reads().confirm().handle((applied, failure) -> {
+            throw EtcdError.INVALID_AUTH_TOKEN.exception();
+        });
     }
 
     /**
@@ -188,6 +199,15 @@ public final class Access implements KeyMemory.Permissions {
         return checked(AuthState::requireAdmin, request);
     }
 
+    /** Opens a snapshot, which requires the role {@code root} or one of the {@link SnapshotLogins}. */
+    public <T> CompletableFuture<T> forSnapshot(Supplier<CompletableFuture<T>> request) {
+        return snapshotLogins().userOf(caller.token()) != null ? request.get() : asAdmin(request);
+    }
+
+    SnapshotLogins snapshotLogins() {
+        return control.snapshotLogins();
+    }
+
     /** Executes a request that any user may execute. */
     @Override
     public <T> CompletableFuture<T> asUser(Supplier<CompletableFuture<T>> request) {
@@ -205,6 +225,9 @@ public final class Access implements KeyMemory.Permissions {
      * it.
      */
     public <T> CompletableFuture<T> afterLogin(Supplier<CompletableFuture<T>> read) {
+        if (SnapshotToken.is(caller.token()) && !isOpen()) {
+            return refuseSnapshotToken();
+        }
         return isOpen() || !control.mayBeTooEarly(caller)
                 ? read.get()
                 : control.replication().reads().confirm().thenCompose(applied -> read.get());

@@ -3,6 +3,7 @@ package dev.quorate.server.access;
 
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.security.SnapshotToken;
 import dev.quorate.auth.RequestRules;
 import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.replication.Replication;
@@ -10,6 +11,7 @@ import dev.quorate.server.runtime.Audit;
 import dev.quorate.server.runtime.Credentials;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
+import java.util.Objects;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param replication proposes commands, and waits for logins that this member has not applied yet
  * @param audit the audit log; null if there is none
  * @param clients counts rejected and expensive requests
+ * @param snapshotLogins the logins that permit only a snapshot
  */
 @API(status = API.Status.INTERNAL)
 public record AccessControl(
@@ -28,7 +31,8 @@ public record AccessControl(
         RequestRules rules,
         Replication replication,
         @Nullable Audit audit,
-        ClientCounts clients) {
+        ClientCounts clients,
+        SnapshotLogins snapshotLogins) {
     public static AccessControl of(
             MemberState state, Replication replication, MemberSettings settings, Environment environment) {
         Credentials credentials = environment.credentials();
@@ -42,7 +46,8 @@ public record AccessControl(
                 new RequestRules(state.lessor()),
                 replication,
                 environment.audit(),
-                new ClientCounts(environment.clock(), caller -> userOf(authenticator, caller)));
+                new ClientCounts(environment.clock(), caller -> userOf(authenticator, caller)),
+                new SnapshotLogins(state.auth(), replication.roster(), environment.clock()));
     }
 
     public Access of(Caller caller) {
@@ -58,7 +63,9 @@ public record AccessControl(
 
     /** Returns the user of a caller for the audit log; empty if there is none or its token is not valid. */
     public String userOf(Caller caller) {
-        return userOf(authenticator, caller);
+        return SnapshotToken.is(caller.token())
+                ? Objects.requireNonNullElse(snapshotLogins.userOf(caller.token()), "")
+                : userOf(authenticator, caller);
     }
 
     private static String userOf(Authenticator authenticator, Caller caller) {

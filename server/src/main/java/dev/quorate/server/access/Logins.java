@@ -7,6 +7,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.model.AuthenticateResponse;
+import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.security.PasswordHasher;
 import dev.quorate.api.security.TokenSigner;
@@ -18,6 +19,7 @@ import dev.quorate.schema.UserRecord;
 import dev.quorate.server.replication.Replication;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,20 +60,38 @@ public final class Logins {
     /**
      * Checks a password and creates a token.
      *
-     * @param address network address of the client
      * @param name name of the user
      * @param password plain password
+     * @param header gives the header for one of the {@link SnapshotLogins}, which is not replicated
      * @return the token. Fails with {@code AUTH_NOT_ENABLED}, {@code AUTH_FAILED} or {@code NO_PASSWORD_USER}
      */
-    public CompletableFuture<AuthenticateResponse> logIn(String address, Bytes name, Bytes password) {
+    public CompletableFuture<AuthenticateResponse> logIn(
+            Access access, Bytes name, Bytes password, Supplier<ResponseHeader> header) {
         // A pending login retains the password. The extra byte keeps a long one different from all that can be set.
         int length = Math.min(password.length(), PasswordHasher.PASSWORD_BYTES_MAX + 1);
         Bytes kept = Bytes.copyOf(password.toArray(), 0, length);
+        String address = access.address();
+        SnapshotLogins local = access.snapshotLogins();
+        AuthState state = auth.state();
+        if (local.isDue(access.caller(), name.toUtf8())) {
+            return check(state, address, name, kept)
+                    .thenApply(right -> local.add(randomLetters().toUtf8(), name.toUtf8(), state))
+                    .thenApply(token -> new AuthenticateResponse(header.get(), token));
+        }
         return replication.reads().confirm().thenCompose(confirmed -> checkAndLogIn(address, name, kept));
     }
 
     private CompletableFuture<AuthenticateResponse> checkAndLogIn(String address, Bytes name, Bytes password) {
         AuthState state = auth.state();
+        return check(state, address, name, password)
+                .thenCompose(right -> replicate(name))
+                .thenCompose(response -> auth.state().revision() == state.revision()
+                        ? withSignedToken(response, name, state.revision())
+                        : checkAndLogIn(address, name, password));
+    }
+
+    /** Fails unless the password is right. */
+    private CompletableFuture<Void> check(AuthState state, String address, Bytes name, Bytes password) {
         if (!state.enabled()) {
             return CompletableFuture.failedFuture(EtcdError.AUTH_NOT_ENABLED.exception());
         }
@@ -83,13 +103,11 @@ public final class Logins {
         if (UserRecord.hasNoPassword(user.options())) {
             return CompletableFuture.failedFuture(EtcdError.NO_PASSWORD_USER.exception());
         }
-        return passwords
-                .matches(address, name, password, user.password())
-                .thenCompose(matches ->
-                        matches ? replicate(name) : CompletableFuture.failedFuture(EtcdError.AUTH_FAILED.exception()))
-                .thenCompose(response -> auth.state().revision() == state.revision()
-                        ? withSignedToken(response, name, state.revision())
-                        : checkAndLogIn(address, name, password));
+        return passwords.matches(address, name, password, user.password()).thenAccept(matches -> {
+            if (!matches) {
+                throw EtcdError.AUTH_FAILED.exception();
+            }
+        });
     }
 
     private CompletableFuture<AuthenticateResponse> replicate(Bytes name) {

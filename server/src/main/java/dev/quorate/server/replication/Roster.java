@@ -22,6 +22,11 @@ public interface Roster {
     /** Ends the watches of all members as compacted, and returns the new revision, or fails if the log cannot. */
     CompletableFuture<Long> discardHistory();
 
+    /** Returns whether this instance cannot use its database, and still has the store from which it last served. */
+    default boolean holdsLastCopy() {
+        return false;
+    }
+
     /** The members of a Raft cluster. */
     record Stored(Membership membership) implements Roster {
         @Override

@@ -53,7 +53,7 @@ record CallerMaintenance(Maintenance maintenance, Access access) implements Main
 
     @Override
     public CompletableFuture<SnapshotStream> snapshot() {
-        return access.asAdmin(maintenance::snapshot);
+        return access.forSnapshot(maintenance::snapshot);
     }
 
     @Override

@@ -37,6 +37,7 @@ final class MemberReplica implements Replica {
     private final Limits limits;
     private long installedIndex;
     private long installedSum;
+    private volatile boolean setBack = true;
 
     MemberReplica(Member member, Environment environment) {
         this.member = member;
@@ -60,6 +61,11 @@ final class MemberReplica implements Replica {
                 settings.quotaBytes() < 0 ? Long.MAX_VALUE : settings.quotaBytes(),
                 settings.onHeap() ? Math.min(MEMORY_QUOTA_BYTES, capacity) : Quota.DEFAULT_BYTES,
                 capacity);
+    }
+
+    /** Returns whether the store has not caught up since its load, so that it may have former passwords. */
+    boolean isSetBack() {
+        return setBack;
     }
 
     @Override
@@ -140,6 +146,7 @@ final class MemberReplica implements Replica {
 
     @Override
     public void install(long index, long term, InputStream content) throws IOException {
+        setBack = true;
         Fields head = new Fields(Fields.readPrefix(content));
         jumps.restore(head);
         effects.forgetKeys();
@@ -171,6 +178,7 @@ final class MemberReplica implements Replica {
     public void resume(long quotaBytes) {
         setQuota(quotaBytes);
         leases.start();
+        setBack = false;
         member.replication().reads().suspend(false);
     }
 

@@ -62,11 +62,12 @@ public record SharedMember(Member member, SharedConsensus log) {
         Spool spool = folder == null
                 ? new Spools.InMemory(new ArrayDeque<>())
                 : new Spools.InFile(folder.resolve("snapshot.part"));
+        MemberReplica replica = new MemberReplica(member, environment);
         SharedConsensus log = new SharedConsensus(
                 settings.memberId(),
                 new SharedConsensus.Ports(
                         ports.log(),
-                        new MemberReplica(member, environment),
+                        replica,
                         spool,
                         member.consensusListener(),
                         ports.loop(),
@@ -78,7 +79,7 @@ public record SharedMember(Member member, SharedConsensus log) {
         member.join(
                 log,
                 new RequestIds(ports.random()),
-                new Instances(member.membership(), settings.memberId(), log),
+                new Instances(member.membership(), settings.memberId(), log, replica),
                 replication -> new LoggedLeases(member.state().lessor(), replication, environment.clock()));
         environment.problems().watch(log::problems);
         return new SharedMember(member, log);
@@ -90,7 +91,13 @@ public record SharedMember(Member member, SharedConsensus log) {
     }
 
     /** No instance calls another, so that a clone of the database cannot reach the original's instances. */
-    private record Instances(Membership membership, long self, SharedConsensus log) implements Roster {
+    private record Instances(Membership membership, long self, SharedConsensus log, MemberReplica replica)
+            implements Roster {
+        @Override
+        public boolean holdsLastCopy() {
+            return !log.contact().up() && !replica.isSetBack();
+        }
+
         @Override
         public List<dev.quorate.api.model.Member> callable() {
             return membership.members().stream().filter(one -> one.id() == self).toList();

@@ -18,7 +18,9 @@ import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -199,6 +201,67 @@ class PostgresOperationsIT {
         assertThat(run.exitCode()).as("%s", run).isEqualTo(exitCode);
         assertThat(run.out()).doesNotContain("quorum", "voter", "peer", "leader", "backup", "cluster");
         return run.out();
+    }
+
+    @Test
+    void savesTheLastCopyWithAPasswordAndKeepsAWatchThatBeginsMeanwhile() throws Exception {
+        try (TestPostgres postgres = TestPostgres.newest();
+                ServerProcess server =
+                        Instances.command(postgres.createDatabase().url(), work).start()) {
+            String revision =
+                    call(server, "put", "key", "last", "-wjson").replaceAll("(?s).*\"revision\":(\\d+).*", "$1");
+            call(server, "user", "add", "root:secret");
+            call(server, "auth", "enable");
+            postgres.stop();
+            awaitWhileAlive(server.port(), "/readyz", "cannot use its database");
+            String endpoints = "--endpoints=" + server.endpoint();
+            String etcdctl = TestPrograms.etcdProgramOrSkip("etcdctl").toString();
+            Path events = work.resolve("events");
+            Process watch = new ProcessBuilder(
+                            etcdctl, endpoints, ROOT, "--dial-timeout=60s", "watch", "key", "--rev=" + revision)
+                    .redirectErrorStream(true)
+                    .redirectOutput(events.toFile())
+                    .start();
+            try {
+                String file = work.resolve("last.db").toString();
+                call(server, ROOT, "snapshot", "save", file);
+                Program saved = ctl(endpoints, ROOT, "--dial-timeout=60s", "snapshot", "save", file);
+                assertThat(saved.exitCode()).as("%s", saved).isZero();
+                assertThat(ctl("snapshot", "status", file, "-wjson").out()).contains(revision);
+                assertThat(ctl(endpoints, "--user=root:wrong", "--dial-timeout=60s", "snapshot", "save", file)
+                                .err())
+                        .contains("authentication failed");
+                postgres.start();
+                Conditions.retry(
+                        "the watch gets its event, or ends",
+                        () -> !watch.isAlive() || read(events).contains("last"),
+                        done -> done);
+                assertThat(read(events)).contains("PUT\nkey\nlast");
+            } finally {
+                watch.destroyForcibly();
+            }
+        }
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void logsTheCreationOfAStoreAndAdvisesASnapshotBeforeTheRestart() throws Exception {
+        Database database = TestPostgres.shared().createDatabase();
+        try (ServerProcess server = Instances.command(database.url(), work).start()) {
+            assertThat(server.log()).anyMatch(line -> line.contains("an empty one was created"));
+            database.sql("DROP SCHEMA quorate CASCADE");
+            database.createStore(2);
+            awaitWhileAlive(server.port(), "/problems", "another store");
+            assertThat(get(server.port(), "/problems").body())
+                    .containsSubsequence("another store", "snapshot save", "restart this instance");
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.memory.Outboxes;
 import dev.quorate.api.message.WatchMessages;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.api.security.SnapshotToken;
 import dev.quorate.wire.rpc.RpcTable;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -38,10 +39,29 @@ final class WatchCall extends ServerCall.Listener<Bytes> implements ReplyQueue.R
                 call.close(refusal, new Metadata());
                 return new ServerCall.Listener<>() {};
             }
+            if (headers.containsKey(ClientVersion.KEY)
+                    && SnapshotToken.is(CallAdmission.callerOf(call, headers).token())) {
+                return reopenLater(call, headers);
+            }
             call.sendHeaders(new Metadata());
             call.request(1);
             return new WatchCall(
                     call, this, admission.streamServicesFor(call, headers).watches());
+        }
+
+        /**
+         * Go's client, which sends its version, gives up a refused watcher, but reopens an unavailable stream with a
+         * new login. The check of the token waits for the database, which paces these attempts.
+         */
+        private ServerCall.Listener<Bytes> reopenLater(ServerCall<Bytes, Bytes> call, Metadata headers) {
+            ReplyQueue replies = ReplyQueue.ofThisLoop();
+            Status status = Status.UNAVAILABLE.withDescription("the token permits only a snapshot; log in again");
+            var unused = admission
+                    .servicesFor(call, headers)
+                    .auth()
+                    .checkCaller()
+                    .whenComplete((passed, failure) -> replies.offer(call, () -> call.close(status, new Metadata())));
+            return new ServerCall.Listener<>() {};
         }
     }
 
