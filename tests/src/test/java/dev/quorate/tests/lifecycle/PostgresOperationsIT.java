@@ -2,6 +2,7 @@
 package dev.quorate.tests.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
@@ -15,12 +16,20 @@ import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.harness.Instances;
 import dev.quorate.tests.harness.Program;
+import dev.quorate.tests.harness.Rpc;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
-import java.io.IOException;
+import dev.quorate.wire.etcdserverpb.WatchRequest;
+import io.grpc.CallOptions;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -32,6 +41,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -204,7 +214,7 @@ class PostgresOperationsIT {
     }
 
     @Test
-    void savesTheLastCopyWithAPasswordAndKeepsAWatchThatBeginsMeanwhile() throws Exception {
+    void savesTheLastCopyWithAPassword() throws Exception {
         try (TestPostgres postgres = TestPostgres.newest();
                 ServerProcess server =
                         Instances.command(postgres.createDatabase().url(), work).start()) {
@@ -215,39 +225,45 @@ class PostgresOperationsIT {
             postgres.stop();
             awaitWhileAlive(server.port(), "/readyz", "cannot use its database");
             String endpoints = "--endpoints=" + server.endpoint();
-            String etcdctl = TestPrograms.etcdProgramOrSkip("etcdctl").toString();
-            Path events = work.resolve("events");
-            Process watch = new ProcessBuilder(
-                            etcdctl, endpoints, ROOT, "--dial-timeout=60s", "watch", "key", "--rev=" + revision)
-                    .redirectErrorStream(true)
-                    .redirectOutput(events.toFile())
-                    .start();
-            try {
-                String file = work.resolve("last.db").toString();
-                call(server, ROOT, "snapshot", "save", file);
-                Program saved = ctl(endpoints, ROOT, "--dial-timeout=60s", "snapshot", "save", file);
-                assertThat(saved.exitCode()).as("%s", saved).isZero();
-                assertThat(ctl("snapshot", "status", file, "-wjson").out()).contains(revision);
-                assertThat(ctl(endpoints, "--user=root:wrong", "--dial-timeout=60s", "snapshot", "save", file)
-                                .err())
-                        .contains("authentication failed");
-                postgres.start();
-                Conditions.retry(
-                        "the watch gets its event, or ends",
-                        () -> !watch.isAlive() || read(events).contains("last"),
-                        done -> done);
-                assertThat(read(events)).contains("PUT\nkey\nlast");
-            } finally {
-                watch.destroyForcibly();
-            }
+            String file = work.resolve("last.db").toString();
+            call(server, ROOT, "snapshot", "save", file);
+            Program saved = ctl(endpoints, ROOT, "--dial-timeout=60s", "snapshot", "save", file);
+            assertThat(saved.exitCode()).as("%s", saved).isZero();
+            assertThat(ctl("snapshot", "status", file, "-wjson").out()).contains(revision);
+            Program refused = ctl(endpoints, "--user=root:wrong", "--dial-timeout=60s", "snapshot", "save", file);
+            assertThat(refused.err()).contains("authentication failed");
+
+            HttpRequest login = HttpRequest.newBuilder(
+                            URI.create(ServerCommand.url(server.port()) + "/v3/auth/authenticate"))
+                    .timeout(Duration.ofMinutes(1))
+                    .POST(HttpRequest.BodyPublishers.ofString("{\"name\":\"root\",\"password\":\"secret\"}"))
+                    .build();
+            String answer =
+                    http.send(login, HttpResponse.BodyHandlers.ofString()).body();
+            postgres.start();
+            assertThatThrownBy(() -> watchAsGo(server, answer.replaceAll("(?s).*\"token\":\"([^\"]+).*", "$1")))
+                    .as("Go's client reopens only an unavailable watch")
+                    .hasMessage("UNAVAILABLE: the token permits only a snapshot; log in again");
         }
     }
 
-    private static String read(Path file) {
+    private static void watchAsGo(ServerProcess server, String token) {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+        headers.put(Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER), "3.7");
+        var empty = ProtoUtils.marshaller(WatchRequest.getDefaultInstance());
+        ManagedChannel channel = Rpc.channel(server.endpoint());
         try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            var unused = ClientCalls.blockingUnaryCall(
+                    ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers)),
+                    MethodDescriptor.newBuilder(empty, empty)
+                            .setType(MethodDescriptor.MethodType.UNARY)
+                            .setFullMethodName("etcdserverpb.Watch/Watch")
+                            .build(),
+                    CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES),
+                    WatchRequest.getDefaultInstance());
+        } finally {
+            channel.shutdownNow();
         }
     }
 
