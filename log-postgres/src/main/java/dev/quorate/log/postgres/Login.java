@@ -51,7 +51,7 @@ final class Login implements Connector {
                 failure = Failures.isUnreachable(e) ? failure : e;
             }
         }
-        throw Failures.ofLogin(failure, properties.getProperty("password", ""));
+        throw Failures.ofLogin(TlsParameters.explain(failure, properties), properties.getProperty("password", ""));
     }
 
     @Override

@@ -13,11 +13,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 import org.postgresql.PGProperty;
 import org.postgresql.jdbcurlresolver.PgServiceConfParser;
+import org.postgresql.ssl.NonValidatingFactory;
 
 /**
  * A URL of JDBC or libpq. The driver logs the URLs that it gets, so it gets all parameters as properties. No error
@@ -69,6 +71,7 @@ final class PostgresUrl {
     private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
 
     private final List<String> warnings = new ArrayList<>();
+    private final List<String> ignoredProtections = new ArrayList<>();
     private final Properties properties = new Properties();
     private final boolean jdbc;
     private final String address;
@@ -107,6 +110,7 @@ final class PostgresUrl {
             properties.setProperty("targetServerType", "primary");
         }
         new TlsParameters(properties, jdbc, environment).complete(warnings);
+        ignoredProtections.forEach(this::requireProtection);
         if ("direct".equals(properties.get("sslNegotiation")) && "require".equals(properties.get("gssEncMode"))) {
             throw new IllegalArgumentException(
                     "in the database URL, sslnegotiation=direct excludes gssencmode=require");
@@ -149,9 +153,10 @@ final class PostgresUrl {
             // The driver passes unknown parameters to its plugins.
             if (known == null && !key.matches("host|port|dbname")) {
                 boolean familiar = LIBPQ.matcher(pair[0]).matches() || key.matches("(?i)ssl[_-]?mode");
-                boolean redundant = parameters.contains("sslmode=" + value);
-                if (!jdbc || (PROTECTIVE.matcher(parameter).matches() && !redundant)) {
+                if (!jdbc) {
                     throw invalid("has an unsupported parameter" + (mayBeSecret && !familiar ? "" : ", " + pair[0]));
+                } else if (PROTECTIVE.matcher(parameter).matches()) {
+                    ignoredProtections.add(parameter);
                 } else if (familiar) {
                     warnings.add(pair[0] + " in the database URL is ignored, because the driver does not know it");
                 }
@@ -177,6 +182,24 @@ final class PostgresUrl {
         checkDefault(parameters, "host", "");
         checkDefault(parameters, "user", System.getProperty("user.name"));
         checkDefault(parameters, "dbname", properties.getProperty("user", System.getProperty("user.name")));
+    }
+
+    /** Rejects a protection that the driver ignores, unless the completed parameters give it anyway. */
+    private void requireProtection(String parameter) {
+        String[] pair = parameter.split("=", 2);
+        String name = pair[0].replaceAll("[_-]", "");
+        String actual = Stream.of(PGProperty.values())
+                .map(PGProperty::getName)
+                .filter(name::equalsIgnoreCase)
+                .map(key -> properties.getProperty(key, ""))
+                .collect(Collectors.joining());
+        boolean given = actual.equalsIgnoreCase(pair[1])
+                || (actual.equals("verify-full") && pair[1].equalsIgnoreCase("verify-ca"));
+        if (!given || (actual.startsWith("verify") && properties.containsValue(NonValidatingFactory.class.getName()))) {
+            throw invalid("has an unsupported parameter, " + pair[0]);
+        }
+        warnings.add(pair[0] + " in the database URL is ignored, because the driver does not know it; the other"
+                + " parameters already give that protection");
     }
 
     /** Rejects an empty parameter that libpq would reset to its default, since that may select another store. */

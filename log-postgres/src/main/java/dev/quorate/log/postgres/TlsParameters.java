@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.log.postgres;
 
+import dev.quorate.api.text.FailureText;
+import dev.quorate.raft.spi.SharedLogException;
 import java.io.File;
+import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
@@ -12,6 +16,9 @@ import org.postgresql.Driver;
 
 /** Gives the TLS parameters of a URL their defaults and their meaning, in which libpq and the driver differ. */
 record TlsParameters(Properties parameters, boolean jdbc, Map<String, String> environment) {
+    /** The parameter that names the default file of CAs, if that file is in use. */
+    private static final String DEFAULT_AUTHORITIES = "quorate.defaultrootcert";
+
     /** Changes the parameters, and adds to the warnings. */
     void complete(List<String> warnings) {
         String named = parameters.getProperty("sslrootcert");
@@ -41,6 +48,9 @@ record TlsParameters(Properties parameters, boolean jdbc, Map<String, String> en
         } else if (verifies && !jdbc) {
             inHome("root.crl").ifPresent(file -> warnings.add("the revocation list " + file + " is ignored"));
         }
+        if (verifies && named == null && !custom) {
+            authorities.ifPresent(file -> parameters.setProperty(DEFAULT_AUTHORITIES, file));
+        }
         Optional<String> key = Optional.ofNullable(parameters.getProperty("sslkey"))
                 .or(() -> inHome("postgresql.pk8"))
                 .or(() -> jdbc ? Optional.empty() : inHome("postgresql.key"));
@@ -67,6 +77,23 @@ record TlsParameters(Properties parameters, boolean jdbc, Map<String, String> en
                     TlsSockets.INNER, parameters.getProperty("sslfactory", "org.postgresql.ssl.LibPQFactory"));
             parameters.setProperty("sslfactory", TlsSockets.class.getName());
         }
+    }
+
+    /** Names the default file of CAs if it has rejected a certificate, since the URL does not show that file. */
+    static Exception explain(Exception failure, Properties parameters) {
+        String file = parameters.getProperty(DEFAULT_AUTHORITIES);
+        boolean rejected = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(16)
+                .anyMatch(CertificateException.class::isInstance);
+        if (file == null || !rejected) {
+            return failure;
+        }
+        return new SharedLogException(
+                SharedLogException.Kind.REJECTED,
+                "the database's certificate fails the check against " + file
+                        + ", which applies because the URL has no sslrootcert: " + FailureText.of(failure),
+                "if that file lacks the database's CA, add the CA to it, or add sslrootcert=FILE with that CA to the"
+                        + " URL. Otherwise renew the database's certificate");
     }
 
     /** Returns whether {@code SSL_CERT_FILE} or {@code SSL_CERT_DIR} changes the default CAs. */

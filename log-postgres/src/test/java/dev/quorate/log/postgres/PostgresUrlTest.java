@@ -111,6 +111,26 @@ class PostgresUrlTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            sslMode=verify-full    | ssl=true               | ssl=true&sslmode=require
+            ssl_mode=verify-full   | sslrootcert=system     | sslmode=verify-full&sslmode=disable
+            sslMode=verify-ca      | sslmode=verify-full    | ssl=true&sslfactory=org.postgresql.ssl.NonValidatingFactory
+            SSLMODE=VERIFY-FULL    | sslmode=verify-full    | sslmode=verify-ca
+            channelbinding=require | channelBinding=require | channelBinding=prefer
+            requireauth=md5        | requireAuth=md5        | requireAuth=md5,password
+            """)
+    void onlyWarnsOfAMisspelledProtectionThatTheConnectionHasAnyway(String misspelled, String enough, String weaker) {
+        String url = "jdbc:postgresql://db/x?" + misspelled + "&";
+        String name = misspelled.substring(0, misspelled.indexOf('='));
+        assertThat(new PostgresUrl(url + enough, Map.of()).warnings())
+                .singleElement()
+                .asString()
+                .startsWith(name + " in the database URL is ignored");
+        assertThatThrownBy(() -> new PostgresUrl(url + weaker, Map.of()))
+                .hasMessageContaining("unsupported parameter, " + name);
+    }
+
     @Test
     void warnsOfEachIgnoredSetting() {
         var environment = Map.of("PGSSLMODE", "require", "PGPASSWORD", "hunter", "PGPASSFILE", "a", "PGDATA", "b");

@@ -107,6 +107,27 @@ class TlsTest {
     }
 
     @Test
+    void namesTheDefaultAuthoritiesOnlyIfTheyRejectTheCertificate() throws SQLException {
+        String url = server.admin().url();
+        Path home = folder.resolve("home");
+        for (String parameters : List.of("sslmode=require", "sslmode=verify-full", "ssl=true")) {
+            assertThat(login(url + "?" + parameters, home))
+                    .startsWith("REJECTED")
+                    .contains(home.resolve(".postgresql/root.crt").toString(), "PKIX", "sslrootcert=FILE");
+        }
+        assertThat(login(url + "?sslmode=require&sslrootcert=~other.crt", home))
+                .contains("PKIX")
+                .doesNotContain("root.crt");
+    }
+
+    @Test
+    void verifiesTheServerDespiteAMisspelledMode() throws SQLException {
+        String url = server.admin().jdbcUrl() + "&ssl=true&sslMode=verify-full&sslrootcert=";
+        assertThat(login(url + "~ca.crt", folder)).isEqualTo("TLS");
+        assertThat(login(url + "~other.crt", folder)).contains("PKIX");
+    }
+
+    @Test
     void enforcesAMinimumOfTls13WithEachFactory() throws SQLException {
         String minimum = "&ssl_min_protocol_version=TLSv1.3";
         String jdbc = server.admin().jdbcUrl() + "&sslmode=require";
