@@ -21,6 +21,9 @@ import org.postgresql.Driver;
 
 /** Connects to the first suitable host of a list. Its failures do not contain the password. */
 final class Login implements Connector {
+    /** This setting is always on in a standby. */
+    private static final String READ_ONLY = "SELECT pg_catalog.current_setting('transaction_read_only')::boolean";
+
     private final List<String> hosts;
     private final String database;
     private final Properties settings;
@@ -38,20 +41,35 @@ final class Login implements Connector {
         Properties properties = properties();
         Exception failure;
         try {
-            return connect(String.join(",", hosts), properties);
+            return connectToPrimary(String.join(",", hosts), properties);
         } catch (SQLException | RuntimeException e) {
             failure = e;
         }
         // The driver reports only the last host's failure. If that host is down or a standby, another has the cause.
-        properties.putAll(Map.of("connectTimeout", "1", "socketTimeout", "1"));
-        for (int i = 0; hosts.size() > 1 && i < hosts.size() && Failures.findsNoPrimary(failure); i++) {
+        // It also takes a host's role from the login, where a pooler may report the role of an earlier time.
+        properties.putAll(Map.of("connectTimeout", "1", "socketTimeout", "1", "targetServerType", "any"));
+        for (int i = 0; hosts.size() > 1 && i < hosts.size(); i++) {
             try {
-                return connect(hosts.get(i), properties);
+                return connectToPrimary(hosts.get(i), properties);
             } catch (SQLException | RuntimeException e) {
-                failure = Failures.isUnreachable(e) ? failure : e;
+                failure = Failures.findsNoPrimary(failure) && !Failures.isUnreachable(e) ? e : failure;
             }
         }
         throw Failures.ofLogin(TlsParameters.explain(failure, properties), properties.getProperty("password", ""));
+    }
+
+    /** If the URL offers a choice of hosts, asks the server whether it accepts writes. */
+    private Connection connectToPrimary(String servers, Properties properties) throws SQLException {
+        Connection connection = connect(servers, properties);
+        try {
+            if (hosts.size() > 1 && new Session(connection).query(READ_ONLY, row -> row.getBoolean(1))) {
+                throw new SQLException("no server in the URL fits targetServerType=primary", "08001");
+            }
+            return connection;
+        } catch (SQLException | RuntimeException e) {
+            connection.close();
+            throw e;
+        }
     }
 
     @Override

@@ -20,6 +20,7 @@ import dev.quorate.raft.spi.SharedLog.Position;
 import dev.quorate.raft.spi.SharedLog.Pruned;
 import dev.quorate.raft.spi.SharedLog.Tail;
 import dev.quorate.raft.spi.SharedLogException.Kind;
+import dev.quorate.raft.spi.contract.FreePort;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -166,6 +167,26 @@ class FailoverTest {
 
     private String urlOf(TestPostgres first, TestPostgres second) {
         return database.at(second.port()).url().replace("@", "@127.0.0.1:" + first.port() + ",");
+    }
+
+    /** PgBouncer greets each client with the settings of its first connection to the server. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void findsThePromotedPrimaryBehindPoolersThatReportFormerRoles(boolean formerAnswers) {
+        clients.open(database);
+        Database former = server.pooled(database);
+        try (TestPostgres standby = server.standby(false)) {
+            int first = formerAnswers ? former.port() : FreePort.next();
+            String url = standby.pooled(database).url().replace("@", "@127.0.0.1:" + first + ",");
+            standby.promote();
+            database.sql("ALTER ROLE CURRENT_USER SET default_transaction_read_only = on");
+            server.admin()
+                    .sql("SELECT count(pg_terminate_backend(pid, 60000)) FROM pg_stat_activity WHERE usename = '"
+                            + database.user() + "'");
+
+            assertThat(await(append(clients.open(clients.of(url)))).appended()).isOne();
+            assertThat(head(clients.open(database.at(standby.port())))).isOne();
+        }
     }
 
     @Test
