@@ -104,7 +104,7 @@ final class Availability {
      */
     private void absent(Member member, List<Source> others, List<Link> broken) {
         if (member.id() == 0) {
-            findings.unchecked(Check.MEMBERS, member.name(), "it is a gRPC proxy, which hides the members");
+            findings.unchecked(Check.MEMBERS, member.name(), Source.PROXY);
             return;
         }
         String id = Long.toHexString(member.id());

@@ -15,7 +15,9 @@ final class DatabaseChecks {
         Findings findings = survey.findings;
         new Availability(survey).silent(sources);
         for (Member member : survey.members.values()) {
-            if (!survey.reached.containsKey(member.id())) {
+            if (member.id() == 0) {
+                findings.unchecked(Check.MEMBERS, member.name(), Source.PROXY);
+            } else if (!survey.reached.containsKey(member.id())) {
                 findings.unchecked(
                         Check.MEMBERS,
                         survey.name(member.id()),
@@ -39,7 +41,7 @@ final class DatabaseChecks {
                 .filter(survey.reached::containsKey)
                 .count();
         findings.summary = state
-                + (survey.members.isEmpty()
+                + (survey.members.isEmpty() || survey.members.containsKey(0L)
                         ? "."
                         : "; " + responded + " of " + survey.members.size() + " instances responded.")
                 + condition(survey)

@@ -83,6 +83,24 @@ final class Diagnosis {
         }
         rest();
         recent();
+        requireAMember(sources);
+    }
+
+    /** Fails a run that has found nothing only because it has reached no member, as through a proxy. */
+    private void requireAMember(List<Source> sources) {
+        if (!findings.passed()
+                || survey.reached.keySet().stream()
+                        .anyMatch(id -> survey.members.isEmpty() || survey.members.containsKey(id))) {
+            return;
+        }
+        String noun = findings.database ? "instance" : "member";
+        sources.stream()
+                .filter(Source::given)
+                .forEach(one -> findings.problem(
+                        Check.ENDPOINTS,
+                        one.address(),
+                        "no " + noun + " was reached directly, so problems may be hidden",
+                        "give --endpoints the client URL of a running " + noun + ", and not that of a proxy"));
     }
 
     /**
@@ -122,7 +140,7 @@ final class Diagnosis {
      * addresses lead to one member, the source with the fewest missing answers is used.
      */
     private void identify(List<Source> sources) {
-        long newest = -1;
+        long newest = Long.MIN_VALUE;
         for (Source source : sources) {
             StatusResponse status = source.status();
             boolean speaks = source.given() && (source.silence().isEmpty() || source.isMetricsPort());
@@ -137,8 +155,12 @@ final class Diagnosis {
                 // The instance has no member id yet, since it waits for its cluster.
                 MemberChecks.of(source, now).forEach(one -> findings.problem(source.address(), one));
             }
-            if (status != null && !source.members().isEmpty() && status.raftAppliedIndex() > newest) {
-                newest = status.raftAppliedIndex();
+            // A proxy lists only itself, so the list of any member is preferred.
+            long index = status == null || source.members().stream().anyMatch(one -> one.id() == 0)
+                    ? -1
+                    : status.raftAppliedIndex();
+            if (status != null && !source.members().isEmpty() && index > newest) {
+                newest = index;
                 survey.members.clear();
                 source.members().forEach(member -> survey.members.put(member.id(), member));
             }

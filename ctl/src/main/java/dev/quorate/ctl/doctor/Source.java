@@ -44,6 +44,7 @@ record Source(
         @Nullable List<Problem> list) {
     static final String LATE = "no answer within --command-timeout";
     static final String FOREIGN = "it belongs to another cluster";
+    static final String PROXY = "it is a gRPC proxy, which hides the members";
 
     /** The name of a certificate, with the times at which it should be renewed and at which it expires. */
     record Expiry(String name, CertificateExpiry times) {

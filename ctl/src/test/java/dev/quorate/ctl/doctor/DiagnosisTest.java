@@ -134,6 +134,42 @@ class DiagnosisTest {
                 .containsSubsequence("save a snapshot", "one primary");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"database", "raft"})
+    void passesBehindAProxyOnlyIfItAlsoReachesAMember(String log) {
+        Source proxy = listing(new Member(0, "proxy", List.of(), List.of("proxy:1"), false), log);
+        Source member = listing(new Member(1, "m1", PEERS, List.of("h1:1"), false), log);
+        Instant now = Instant.ofEpochSecond(NOW);
+
+        Findings hidden = Diagnosis.of(List.of(proxy), Map.of(7L, 9L), List.of(), now);
+        assertThat(hidden.passed()).isFalse();
+        assertThat(hidden.summary).doesNotContain("responded");
+        assertThat(hidden.problems.keySet()).extracting(Findings.Finding::check).containsExactly(Check.ENDPOINTS);
+        assertThat(hidden.unchecked.keySet()).anyMatch(one -> one.text().contains("gRPC proxy"));
+
+        Findings both = Diagnosis.of(List.of(proxy, member), Map.of(7L, 9L), List.of(), now);
+        assertThat(both.problems).isEmpty();
+        assertThat(both.summary).contains("1 of 1");
+    }
+
+    /** Returns a source that has the status of member 1, and lists only the given member. */
+    private static Source listing(Member only, String log) {
+        return new Source(
+                only.clientUrls().get(0),
+                true,
+                "",
+                statusOf(1),
+                List.of(only),
+                null,
+                0,
+                Samples.parse("quorate_log_info{kind=\"" + log + "\"} 1"),
+                "",
+                List.of(),
+                new HashMap<>(),
+                9,
+                List.of());
+    }
+
     @Test
     void aLateAnswerIsUnknownAndNoFaultOfTheCluster() {
         Findings findings = findingsOf(

@@ -433,6 +433,28 @@ class DoctorTest extends EmbeddedNodes {
         }
     }
 
+    @Test
+    void failsThroughAProxyUntilAMemberIsNamed() throws Exception {
+        String url = "http://127.0.0.1:" + FreePort.next();
+        single("listen-client-urls=" + url, "advertise-client-urls=" + url);
+        String address = "127.0.0.1:" + FreePort.next();
+        List<String> line = List.of(
+                "grpc-proxy",
+                "start",
+                "--listen-addr=" + address,
+                "--advertise-client-url=" + address,
+                "--endpoints=" + url);
+        try (var proxy = ProxyCommands.parse(line).start(cause -> {
+            throw new AssertionError(cause);
+        })) {
+            Doctor.at(address).settlesOn("[endpoints] " + address + ": no member was reached directly");
+            Program json = Doctor.at(address, "-w", "json").run(60);
+            assertThat(json.out()).as("%s", proxy).startsWith("{\"problems\":[{\"check\":\"endpoints\"");
+            assertThat(json.exitCode()).isOne();
+            assertThat(Doctor.at(address + "," + url).settlesOn()).startsWith(works(1));
+        }
+    }
+
     static CertificateSpec certificate(String name, int daysLeft) {
         return CertificateSpec.named(name)
                 .addresses("127.0.0.1")
