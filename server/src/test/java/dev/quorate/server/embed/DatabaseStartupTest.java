@@ -183,17 +183,48 @@ class DatabaseStartupTest {
 
     @Tag("slow")
     @Test
-    void startsBelowTheStoredQuotaOnlyWithRoomForTwiceTheData() {
+    void startsBesideLargerInstancesOnlyWithRoomForTheData() {
         EmbeddedMember.Builder small = instance().memoryBytes(64 << 20);
         try (EmbeddedMember first = instance().memoryBytes(256 << 20).start()) {
             put(first, KEY);
             try (EmbeddedMember second = small.start()) {
                 assertThat(get(second)).isEqualTo(KEY);
             }
-            for (int key = 0; key < 90; key++) {
+            for (int key = 0; key < 220; key++) {
                 assertThat(accepts(first, "fill/" + key)).isTrue();
             }
-            assertThatThrownBy(small::start).hasMessageContainingAll("twice the data", "raise the heap size");
+            assertThatThrownBy(small::start).hasMessageContainingAll("the store has", "raise the heap size");
+            assertThat(accepts(first, "key")).isTrue();
+        }
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void startsAgainWithAllThatItHasAccepted(boolean besideALargerOne, boolean emptied) {
+        EmbeddedMember.Builder small = instance().memoryBytes(64 << 20).autoCompaction(Duration.ZERO);
+        String prefix = "k".repeat(2 << 10); // so that deletions add to the size
+        try (EmbeddedMember larger = instance()
+                .memoryBytes(256 << 20)
+                .autoCompaction(Duration.ZERO)
+                .start()) {
+            put(larger, KEY);
+            if (!besideALargerOne) {
+                larger.close();
+            }
+            try (EmbeddedMember first = small.start()) {
+                int keys = 0;
+                while (accepts(first, prefix + keys)) {
+                    assertThat(++keys).isLessThan(200);
+                }
+                assertThat(keys).isGreaterThan(100);
+                for (int key = 0; emptied && key <= keys; key++) {
+                    first.client().delete(prefix + key);
+                }
+            }
+            try (EmbeddedMember second = small.start()) {
+                assertThat(get(second)).isEqualTo(KEY);
+            }
         }
     }
 

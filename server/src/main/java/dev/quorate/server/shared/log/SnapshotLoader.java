@@ -141,22 +141,22 @@ final class SnapshotLoader {
         failed.clear();
     }
 
-    /** Throws unless the instance can hold the quota or, if that is a small default, twice the current data. */
+    /** Throws unless the instance can hold the quota or, if that is a small default, the current data. */
     void requireQuota(long quota) {
         if (replica.limits().configured() != 0 || quota > Replica.MEMORY_QUOTA_BYTES) {
             requireCapacity(replica, "the quota of the store has", quota, 1);
         } else if (quota > replica.limits().capacity()) {
-            requireCapacity(
-                    replica,
-                    "below the store's quota, it needs room for twice the data, which is",
-                    2 * replica.sizeBytes(),
-                    1);
+            // The last writes to a full store exceed its quota, and deletions add to that until they are compacted.
+            // The tolerance is small if a lower quota would stop the writes of other instances.
+            boolean lowers = !fold.instances.isEmpty()
+                    && fold.quota() > replica.limits().capacity();
+            requireCapacity(replica, "the store has", replica.sizeBytes(), lowers ? 1.25 : 2);
         }
     }
 
-    private static void requireCapacity(Replica replica, String subject, long bytes, int tolerance) {
+    private static void requireCapacity(Replica replica, String subject, long bytes, double tolerance) {
         long capacity = replica.limits().capacity();
-        if (bytes / tolerance > capacity) {
+        if ((long) (bytes / tolerance) > capacity) {
             throw new IllegalArgumentException(
                     subject + (bytes == Long.MAX_VALUE ? " no limit" : " " + bytes + " bytes")
                             + ", but the memory of this instance holds only " + capacity
