@@ -64,7 +64,7 @@ final class Schema {
                 session.execute(qualify(creation()));
                 LOG.log(
                         System.Logger.Level.INFO,
-                        "the schema " + quoted + " held no store, so an empty one was created, without authentication");
+                        "the schema " + quoted + " held no store, so an empty one was created");
             } catch (SQLException e) {
                 // Above READ COMMITTED, the script does not see a store that was created while it waited for its lock.
                 if (!String.valueOf(e.getSQLState()).matches("42P0[67]|23505") || !exists(session)) {
