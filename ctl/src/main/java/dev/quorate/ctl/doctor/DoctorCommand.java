@@ -30,9 +30,9 @@ public final class DoctorCommand {
                 .description("""
                     Says whether the quorum or the database works, and prints each problem with its remedy. Changes nothing.
 
-                    The exit code is 1 if there is a problem, if no member is reached, or if no read ends in time. Recent
-                    problems and checks that could not run are listed, but do not affect it. --command-timeout applies to
-                    the whole command. The output formats are simple and json.\
+                    The exit code is 1 if there is a problem, if no member is reached, or if no read ends in time.
+                    Recent problems and checks that could not run are listed, but do not affect it. --command-timeout
+                    applies to the whole command. The output formats are simple and json.\
                     """)
                 .runs(DoctorCommand::run);
     }

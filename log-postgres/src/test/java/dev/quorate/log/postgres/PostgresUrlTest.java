@@ -115,7 +115,7 @@ class PostgresUrlTest {
     @CsvSource(delimiter = '|', textBlock = """
             sslMode=verify-full    | ssl=true               | ssl=true&sslmode=require
             ssl_mode=verify-full   | sslrootcert=system     | sslmode=verify-full&sslmode=disable
-            sslMode=verify-ca      | sslmode=verify-full    | ssl=true&sslfactory=org.postgresql.ssl.NonValidatingFactory
+            sslMode=verify-ca      | sslmode=verify-full    | ssl&sslfactory=org.postgresql.ssl.NonValidatingFactory
             SSLMODE=VERIFY-FULL    | sslmode=verify-full    | sslmode=verify-ca
             channelbinding=require | channelBinding=require | channelBinding=prefer
             requireauth=md5        | requireAuth=md5        | requireAuth=md5,password
