@@ -62,7 +62,7 @@ public final class AuthStore implements AuthCommand.Target {
      */
     public void reload(StorageReader rows) {
         state = read(rows);
-        tokens.clear();
+        tokens.beginReplay();
     }
 
     private static AuthState read(StorageReader rows) {
@@ -210,7 +210,7 @@ public final class AuthStore implements AuthCommand.Target {
         refuseIf(UserRecord.hasNoPassword(user.options()), EtcdError.AUTH_FAILED);
         // When etcd applies an entry, its consistent index is still that of the entry before.
         String token = command.simpleToken().toUtf8() + "." + Long.toUnsignedString(index - 1);
-        tokens.add(token, command.name(), nowNanos);
+        tokens.add(token, command.name(), index, nowNanos);
         return token;
     }
 

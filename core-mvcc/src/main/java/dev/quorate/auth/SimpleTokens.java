@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Tokens of logged-in users. Each use of a token extends its validity. They are only kept in memory: a restarted member
  * knows no token.
  *
+ * <p>The log does not say when a login was made, or when its token was last used. So a login that is applied late or
+ * again gets no token here, since that may have expired. Its client has to log in again.
+ *
  * <p>The number of tokens is bounded. If there are more, the one that was unused for the longest time is discarded, and
  * its client has to log in again.
  *
@@ -28,6 +31,9 @@ public final class SimpleTokens {
 
     /** Sorted by last use, and so by expiry too, since all tokens have the same TTL. */
     private final Map<String, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
+
+    private long replayEnd = Long.MAX_VALUE; // the last entry that may be old
+    private @Nullable Long contactNanos; // null if the log does not report its contact
 
     private static final class Session {
         final String user;
@@ -69,13 +75,28 @@ public final class SimpleTokens {
         }
     }
 
+    /** Ends a replay at the first read index after a start or a reload. Until then, no login counts. */
+    public synchronized void acceptLoginsAfter(long readIndex) {
+        replayEnd = Math.min(replayEnd, readIndex);
+    }
+
+    /** Notes that all entries that were committed at a time are applied. Logins count for one TTL from then. */
+    public synchronized void caughtUp(long appliedIndex, long nanos) {
+        acceptLoginsAfter(appliedIndex);
+        contactNanos = nanos;
+    }
+
     /**
-     * Adds the token of a login.
+     * Adds the token of a login, unless that may be old.
      *
      * @param user name of the user
+     * @param index index of the log entry
      * @param nowNanos the current monotonic time
      */
-    synchronized void add(String token, Bytes user, long nowNanos) {
+    synchronized void add(String token, Bytes user, long index, long nowNanos) {
+        if (index <= replayEnd || (contactNanos != null && nowNanos - contactNanos > ttlNanos)) {
+            return;
+        }
         removeExpired(nowNanos);
         // The sessions of a user share its name, which may have 32 KiB.
         sessions.put(token, new Session(user.toUtf8().intern(), nowNanos + ttlNanos));
@@ -120,5 +141,11 @@ public final class SimpleTokens {
     /** Invalidates all tokens. */
     synchronized void clear() {
         sessions.clear();
+    }
+
+    /** Invalidates all tokens, and ignores logins until the end of the replay is known. */
+    synchronized void beginReplay() {
+        clear();
+        replayEnd = Long.MAX_VALUE;
     }
 }

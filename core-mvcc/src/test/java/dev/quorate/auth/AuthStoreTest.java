@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -37,6 +38,11 @@ class AuthStoreTest {
 
     private final MapStorageEngine engine = new MapStorageEngine(Buckets.ALL);
     private final AuthStore store = new AuthStore(engine, new SimpleTokens(SECOND, 3));
+
+    @BeforeEach
+    void endReplay() {
+        store.tokens().acceptLoginsAfter(0);
+    }
 
     private static KeyRange range(String key, String end) {
         return new KeyRange(Bytes.utf8(key), Bytes.utf8(end));
@@ -215,6 +221,28 @@ class AuthStoreTest {
         logIn(ANN, 4, 0);
         assertThat(store.tokens().use(first, 0)).isEqualTo("ann");
         assertThat(store.tokens().use(second, 0)).isNull();
+    }
+
+    @Test
+    void acceptsOnlyLoginsThatFollowTheFirstReadIndexAfterAReload() {
+        enable();
+        store.reload(engine);
+        assertThat(store.tokens().use(logIn(ANN, 1, 0), 0)).isNull();
+        store.tokens().acceptLoginsAfter(2);
+        store.tokens().acceptLoginsAfter(9);
+        assertThat(store.tokens().use(logIn(ANN, 2, 0), 0)).isNull();
+        assertThat(store.tokens().use(logIn(ANN, 3, 0), 0)).isEqualTo("ann");
+    }
+
+    @Test
+    void keepsUsedTokensButIgnoresLoginsAfterOneTtlWithoutContact() {
+        enable();
+        store.tokens().caughtUp(0, 0);
+        String timely = logIn(ANN, 1, SECOND);
+        assertThat(store.tokens().use(logIn(ANN, 2, SECOND + 1), SECOND + 1)).isNull();
+        assertThat(store.tokens().use(timely, SECOND + 1)).isEqualTo("ann");
+        store.tokens().caughtUp(2, 2 * SECOND);
+        assertThat(store.tokens().use(logIn(ANN, 3, 2 * SECOND), 2 * SECOND)).isEqualTo("ann");
     }
 
     @Test

@@ -183,6 +183,11 @@ final class MemberReplica implements Replica {
     }
 
     @Override
+    public void caughtUp(long nanos) {
+        state.auth().tokens().caughtUp(parts.applier().appliedIndex(), nanos);
+    }
+
+    @Override
     public boolean checkLeases() {
         return leases.check();
     }

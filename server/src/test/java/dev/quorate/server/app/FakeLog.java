@@ -12,9 +12,13 @@ import dev.quorate.raft.spi.MemberProgress;
 import dev.quorate.raft.spi.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /** Log that commits and applies each proposal immediately while it has a leader. The test chooses the leader. */
 public final class FakeLog implements Consensus {
@@ -22,10 +26,12 @@ public final class FakeLog implements Consensus {
     private final ConsensusListener listener;
     private final long memberId;
     public final List<Long> rejectedConfChanges = new ArrayList<>();
+    final List<Bytes> commands = new ArrayList<>();
     final List<Long> transfers = new ArrayList<>();
     LongConsumer onTransfer = target -> {};
     public volatile List<MemberProgress> progress = List.of();
     public List<String> stalled = List.of();
+    private final Queue<ReadIndexListener> reads = new ConcurrentLinkedQueue<>(); // that wait for a leader
     private volatile ConsensusStatus status;
     private volatile long leaderCommit;
     private boolean applies = true;
@@ -55,6 +61,20 @@ public final class FakeLog implements Consensus {
         if (leader == memberId) {
             append(EntryType.NORMAL, Bytes.EMPTY);
         }
+        takeReads().forEach(this::readIndex);
+    }
+
+    void failReads(DropReason reason) {
+        takeReads().forEach(read -> read.failed(reason));
+    }
+
+    private List<ReadIndexListener> takeReads() {
+        return Stream.generate(reads::poll).takeWhile(Objects::nonNull).toList();
+    }
+
+    /** Applies commands that are committed already, also without a leader. */
+    void replay(List<Bytes> committed) {
+        committed.forEach(command -> apply(EntryType.NORMAL, command));
     }
 
     /** Stops applying entries. */
@@ -74,9 +94,13 @@ public final class FakeLog implements Consensus {
     }
 
     private synchronized void append(EntryType type, Bytes data) {
-        if (status.leaderId() == 0 || !applies) {
-            return;
+        if (status.leaderId() != 0 && applies) {
+            apply(type, data);
         }
+    }
+
+    private synchronized void apply(EntryType type, Bytes data) {
+        commands.add(data);
         long index = status.lastIndex() + 1;
         rejectedConfChanges.addAll(state.apply(List.of(new Entry(status.term(), index, type, data))));
         status = new ConsensusStatus(memberId, status.leaderId(), status.term(), index, index, index);
@@ -100,6 +124,8 @@ public final class FakeLog implements Consensus {
     public void readIndex(ReadIndexListener listener) {
         if (status.leaderId() != 0) {
             listener.confirmed(Math.max(status.appliedIndex(), leaderCommit));
+        } else {
+            reads.add(listener);
         }
     }
 

@@ -229,6 +229,9 @@ final class SharedConsensusTest extends ConsensusContract implements Clock {
         public void resume(long quotaBytes) {}
 
         @Override
+        public void caughtUp(long nanos) {}
+
+        @Override
         public boolean checkLeases() {
             return false;
         }

@@ -63,6 +63,7 @@ final class SharedEpisodes extends SharedScript {
         SMALLER_HEAP,
         WRONG_WRITE,
         SIMPLE_TOKENS,
+        EXPIRED_TOKENS,
         JWTS,
         HINTS(2),
         CROWD(2),
@@ -169,6 +170,7 @@ final class SharedEpisodes extends SharedScript {
             case SMALLER_HEAP -> startWithSmallerHeap();
             case WRONG_WRITE -> writeWrongly();
             case SIMPLE_TOKENS -> logins.restart(false);
+            case EXPIRED_TOKENS -> new SharedTokens(world).expire();
             case JWTS -> logins.restart(true);
             case HINTS -> new SharedHints(world).followInterests();
             case CROWD -> new SharedHints(world).renewInCrowd();

@@ -115,8 +115,10 @@ final class SharedInstance {
                 this::failed,
                 new MemoryBudget(smallHeap ? heapBytes : 1L << 30),
                 new ProblemList(clock, Metrics.NONE));
-        MemberConfig config =
-                MemberConfig.DEFAULTS.withName("i" + id).withService(service -> service.withQuotaBytes(quotaBytes));
+        MemberConfig config = MemberConfig.DEFAULTS
+                .withName("i" + id)
+                .withService(service -> service.withQuotaBytes(quotaBytes))
+                .withService(service -> service.withAuth(auth -> auth.withSimpleTokenTtl(world.tokenTtl)));
         SharedMember shared = SharedMember.assemble(
                 new MemberSettings(SharedDatabase.STORE_ID, id, config, smallHeap, LogKind.DATABASE),
                 new SharedMember.Ports(

@@ -37,7 +37,7 @@ final class SharedLogins extends SharedScript {
         return world.oneOf(world.serving()).services().auth();
     }
 
-    private void enable(boolean signed) {
+    void enable(boolean signed) {
         world.clients.changesUsers = false;
         world.signsTokens = signed;
         replaceAll();
@@ -52,16 +52,16 @@ final class SharedLogins extends SharedScript {
         world.get(auth().userGrantRole(user, "root"));
     }
 
-    private void disable() {
+    void disable() {
         world.get(auth().disable());
         world.get(auth().userDelete("root"));
     }
 
-    private Caller logIn(String user) {
+    Caller logIn(String user) {
         return Caller.client(world.get(auth().authenticate(user, "password")).token(), "", "client");
     }
 
-    private void requireAccess(Caller caller, boolean expected, String rule) {
+    void requireAccess(Caller caller, boolean expected, String rule) {
         for (SharedInstance instance : world.instances) {
             Kv kv = instance.services().as(caller).kv();
             world.require(world.fails(kv.range(RangeRequest.of(SharedClients.ALL))) != expected, rule, instance);

@@ -8,7 +8,9 @@ import dev.quorate.api.seed.Tally;
 import dev.quorate.raft.simulation.Chance;
 import dev.quorate.raft.simulation.Rules;
 import dev.quorate.raft.simulation.Violation;
+import dev.quorate.server.config.AuthConfig;
 import dev.quorate.server.shared.log.LogOptions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -48,6 +50,8 @@ final class SharedSimulation implements Rules, Chance {
     int pauseMillis;
     /** Whether new instances issue JWTs. */
     boolean signsTokens;
+    /** The TTL of simple tokens on new instances. */
+    Duration tokenTtl = AuthConfig.DEFAULTS.simpleTokenTtl();
     /** False while the conditions of the promise are not met, so that revisions may repeat. */
     boolean promised = true;
 

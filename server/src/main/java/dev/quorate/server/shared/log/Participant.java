@@ -484,6 +484,9 @@ final class Participant implements SnapshotLoader.Host {
         }
         if (row() >= tail.head() && sentNanos - currentNanos > 0) {
             currentNanos = sentNanos;
+            if (mayConfirmReads()) {
+                replica.caughtUp(sentNanos);
+            }
         }
         return true;
     }

@@ -96,6 +96,9 @@ public interface Replica {
     /** Called when the instance has caught up and joined, after its startup and after each reload. */
     void resume(long quotaBytes);
 
+    /** Called when all rows that the primary had at a time are applied, as for a linearizable read. */
+    void caughtUp(long nanos);
+
     /** Called ten times per second on the leader. Returns whether the leases need an append now. */
     boolean checkLeases();
 
