@@ -22,6 +22,7 @@ final class SharedHints extends SharedScript {
     }
 
     void followInterests() {
+        new SharedCatchUp(world).askAnotherInstance();
         calmDown();
         world.clients.forget();
         world.pass(70 * SECOND); // the interests of those watchers end
