@@ -92,7 +92,12 @@ final class SnapshotRestoreCommand {
             throw ExitException.badArguments("--mark-compacted required if --revision-bump > 0");
         }
         if (DATABASE_FLAGS.stream().anyMatch(arguments::isSet)) {
-            intoDatabase(arguments, console, bump);
+            LoggedWarnings warnings = LoggedWarnings.printTo(console);
+            try {
+                intoDatabase(arguments, console, bump);
+            } finally {
+                warnings.close();
+            }
             return;
         }
         String name = arguments.text("name");

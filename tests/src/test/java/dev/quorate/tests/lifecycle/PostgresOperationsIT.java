@@ -110,8 +110,13 @@ class PostgresOperationsIT {
         assertThat(ctl("snapshot", "restore", in, url, "--name=a").err()).contains("remove --name");
         assertThat(ctl("snapshot", "restore", in, schema).err()).contains("needs --database-url");
         assertThat(ctl("snapshot", "restore", in, url, "--dry-run").err()).contains("would restore 2 keys");
-        assertThat(ctl("snapshot", "restore", in, url, password, schema).err())
-                .contains("restored 2 keys at revision 6");
+        String unusual = url + (url.contains("?") ? "&" : "?") + "keepalives_idle=5";
+        assertThat(ctl("snapshot", "restore", in, unusual, password, schema)
+                        .err()
+                        .lines())
+                .satisfiesExactly(
+                        line -> assertThat(line).startsWith("warning: ").contains("keepalives_idle"),
+                        line -> assertThat(line).startsWith("restored 2 keys at revision 6"));
         try (ServerProcess instance =
                 Instances.command(database.url(), work).flags(schema).start()) {
             assertThat(ctl("snapshot", "restore", in, url, password, schema).err())
