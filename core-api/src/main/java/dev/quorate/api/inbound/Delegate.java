@@ -7,6 +7,7 @@ import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 
 /**
@@ -45,6 +46,9 @@ public interface Delegate {
 
     /** Reads the first keys of a range, with all permissions. The page ends once it has reached a size. */
     CompletableFuture<RangeResponse> page(RangeRequest request, int bytesMax);
+
+    /** Runs a call when a watch that names no revision would start: on a shared database, after catching up. */
+    <T> CompletableFuture<T> whenCurrent(Supplier<CompletableFuture<T>> call);
 
     /** Returns the store with all permissions. Its calls are not audited. */
     Kv kv();

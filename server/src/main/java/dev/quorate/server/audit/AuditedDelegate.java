@@ -15,6 +15,7 @@ import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.rpc.KvMethods;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Delegate that records denials, and transactions that have written or failed, with the keys of the caller. */
 record AuditedDelegate(Delegate delegate, CallAudit audit) implements Delegate {
@@ -57,6 +58,11 @@ record AuditedDelegate(Delegate delegate, CallAudit audit) implements Delegate {
     @Override
     public CompletableFuture<RangeResponse> page(RangeRequest request, int bytesMax) {
         return delegate.page(request, bytesMax);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> whenCurrent(Supplier<CompletableFuture<T>> call) {
+        return delegate.whenCurrent(call);
     }
 
     @Override

@@ -18,6 +18,7 @@ import dev.quorate.auth.Identity;
 import dev.quorate.server.access.Access;
 import dev.quorate.server.access.AccessControl;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Checks the permissions of a caller on this member, and proposes transactions as {@code root} with the auth revision
@@ -86,6 +87,11 @@ record CallerDelegate(ServiceSet all, Caller caller) implements Delegate {
     @Override
     public CompletableFuture<RangeResponse> page(RangeRequest request, int bytesMax) {
         return all.kv().page(request, bytesMax);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> whenCurrent(Supplier<CompletableFuture<T>> call) {
+        return all.copy.whenCurrent(call);
     }
 
     @Override

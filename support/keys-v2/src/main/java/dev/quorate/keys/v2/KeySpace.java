@@ -344,6 +344,12 @@ public final class KeySpace {
      *     compacted
      */
     public CompletableFuture<NodeWatch> watch(String path, boolean recursive, long fromIndex) {
+        return fromIndex == 0
+                ? caller.whenCurrent(() -> watchLocally(path, recursive, 0))
+                : watchLocally(path, recursive, fromIndex);
+    }
+
+    private CompletableFuture<NodeWatch> watchLocally(String path, boolean recursive, long fromIndex) {
         return at(path, node -> {
             KeyRange file = KeyRange.single(node.file());
             return permissions

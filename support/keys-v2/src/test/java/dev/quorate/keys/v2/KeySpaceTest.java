@@ -17,6 +17,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.embed.EmbeddedMember;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -242,6 +243,23 @@ class KeySpaceTest {
                         .join()
                         .action())
                 .isEqualTo(Action.EXPIRE);
+    }
+
+    @Test
+    void startsAWatchWithoutAnIndexAfterTheWritesThatItsInstanceHasMissed() {
+        Delegate lagging = (Delegate) Proxy.newProxyInstance(
+                Delegate.class.getClassLoader(), new Class<?>[] {Delegate.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("whenCurrent")) {
+                        put("/k", "earlier");
+                    }
+                    return method.invoke(store, arguments);
+                });
+        KeySpace behind = new KeySpace(lagging, new KeySpaceState(clock::get, new MemoryShare(1 << 30)));
+        try (NodeWatch watch = behind.watch("/k", false, 0).join()) {
+            assertThat(get("/k").modifiedIndex()).isEqualTo(watch.index());
+            put("/k", "later");
+            assertThat(valueOf(watch.next().join().node())).isEqualTo(Bytes.utf8("later"));
+        }
     }
 
     /** Fills a directory with a TTL, ends the TTL, and returns the revision of the expiry. */
