@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/api/v3rpc/maintenance.go}.
  */
-record CallerMaintenance(Maintenance maintenance, Access access) implements Maintenance {
+record CallerMaintenance(MaintenanceService maintenance, LocalCopy copy, Access access) implements Maintenance {
     @Override
     public CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {
         return request.action() == AlarmAction.GET
@@ -53,7 +53,8 @@ record CallerMaintenance(Maintenance maintenance, Access access) implements Main
 
     @Override
     public CompletableFuture<SnapshotStream> snapshot() {
-        return access.forSnapshot(maintenance::snapshot);
+        // The check must see the users that the snapshot contains.
+        return copy.whenCurrent(() -> access.forSnapshot(maintenance::localSnapshot));
     }
 
     @Override

@@ -81,7 +81,7 @@ final class CallerServices implements Services {
 
     @Override
     public Maintenance maintenance() {
-        return new CallerMaintenance(all.maintenance(), access);
+        return new CallerMaintenance(all.alarms(), all.copy, access);
     }
 
     @Override

@@ -244,7 +244,11 @@ public final class MaintenanceService implements Maintenance {
 
     @Override
     public CompletableFuture<SnapshotStream> snapshot() {
-        return copy.whenCurrent(snapshots::open);
+        return copy.whenCurrent(this::localSnapshot);
+    }
+
+    CompletableFuture<SnapshotStream> localSnapshot() {
+        return snapshots.open();
     }
 
     @Override
