@@ -237,6 +237,11 @@ class PostgresOperationsIT {
             assertThat(ctl("snapshot", "status", file, "-wjson").out()).contains(revision);
             Program refused = ctl(endpoints, "--user=root:wrong", "--dial-timeout=60s", "snapshot", "save", file);
             assertThat(refused.err()).contains("authentication failed");
+            assertThat(server.etcdctl(ROOT, "--dial-timeout=60s", "watch", "key")
+                            .err())
+                    .as("a new watch waits for the database, as its login would")
+                    .contains("request timed out")
+                    .doesNotContain("no leader");
 
             HttpRequest login = HttpRequest.newBuilder(
                             URI.create(ServerCommand.url(server.port()) + "/v3/auth/authenticate"))

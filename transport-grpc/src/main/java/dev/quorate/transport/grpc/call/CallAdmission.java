@@ -8,6 +8,8 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.api.rpc.AuthMethods;
+import dev.quorate.api.security.SnapshotToken;
 import dev.quorate.wire.rpc.Rpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -31,6 +33,9 @@ final class CallAdmission {
     private static final Metadata.Key<String> GATEWAY =
             Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER);
     private static final String BEARER = "Bearer ";
+
+    /** A login that carries any token but a {@link SnapshotToken} waits for the database. */
+    private static final String OUTDATED_TOKEN = "outdated";
 
     private final Services services;
     private final int messageBytesMax;
@@ -84,12 +89,24 @@ final class CallAdmission {
 
     static Caller callerOf(ServerCall<?, ?> call, Metadata headers) {
         Caller connection = ConnectionCaller.of(call.getAttributes());
-        String token = token(headers);
+        String token = replacesSnapshotToken(call.getMethodDescriptor().getFullMethodName(), headers)
+                ? OUTDATED_TOKEN
+                : token(headers);
         // A gateway uses its own certificate, which does not identify the user of the request.
         boolean gateway = !connection.certificateName().isEmpty() && headers.containsKey(GATEWAY);
         return token.isEmpty() && !gateway
                 ? connection
                 : Caller.client(token, gateway ? "" : connection.certificateName(), connection.address());
+    }
+
+    /**
+     * Returns whether a client logs in again for a stream that requires a leader, as {@code etcdctl watch} does. Its
+     * first login got a snapshot token instead of waiting for the database, so this one waits.
+     */
+    private static boolean replacesSnapshotToken(String method, Metadata headers) {
+        return method.equals(AuthMethods.AUTHENTICATE.name())
+                && requiresLeader(headers)
+                && SnapshotToken.is(token(headers));
     }
 
     private static String token(Metadata headers) {
@@ -116,7 +133,7 @@ final class CallAdmission {
         if (token(headers).length() > Caller.TOKEN_CHARS_MAX) {
             return Failures.statusOf(EtcdError.INVALID_AUTH_TOKEN.exception());
         }
-        if (requiresLeader(headers) && !services.health().hasLeader()) {
+        if (requiresLeader(headers) && !services.health().hasLeader() && !replacesSnapshotToken(rpc.name(), headers)) {
             return Failures.statusOf(EtcdError.NO_LEADER.exception());
         }
         return null;
