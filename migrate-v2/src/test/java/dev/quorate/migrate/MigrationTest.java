@@ -181,9 +181,7 @@ final class MigrationTest {
                 .contains("lose their TTL: 3 (/ttl/long, /ttl/refresh, /ttldir/in); they never expire; --ttl=lease");
 
         migration.auth(true).hidden(true).ttl(TtlMode.LEASE).dryRun(keys -> {});
-        assertThat(migration.differences().warnings())
-                .hasSize(2)
-                .allMatch(line -> line.endsWith("no flag keeps them"));
+        assertThat(migration.differences().warnings()).hasSize(2).allMatch(line -> line.endsWith("no flag keeps them"));
     }
 
     @Test

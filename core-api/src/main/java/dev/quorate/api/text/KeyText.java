@@ -33,8 +33,8 @@ public final class KeyText {
     }
 
     /**
-     * Returns a key or prefix for a message or a report. It is quoted only if it would otherwise be
-     * invisible, control the terminal, or read as several words.
+     * Returns a key or prefix for a message or a report. It is quoted only if it would otherwise be invisible, control
+     * the terminal, or read as several words.
      */
     public static String of(Bytes key) {
         String text = key.toUtf8();

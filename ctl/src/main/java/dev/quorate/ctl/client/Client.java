@@ -60,7 +60,7 @@ public final class Client implements AutoCloseable {
         return create(settings, warnings, false);
     }
 
-    /** @param forSnapshot whether a login that permits only a snapshot is enough */
+    /** Creates a client which, with {@code forSnapshot}, accepts a login that permits only a snapshot. */
     public static Client create(ClientSettings settings, Consumer<String> warnings, boolean forSnapshot)
             throws IOException {
         Map<String, Channel> channels = new HashMap<>();

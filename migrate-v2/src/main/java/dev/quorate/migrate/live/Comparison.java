@@ -213,8 +213,8 @@ final class Comparison implements V2Cluster.Listing {
     }
 
     private static IllegalStateException difference(Bytes key, String problem) {
-        return new IllegalStateException("the copy differs from its source: the key " + KeyText.of(key) + " "
-                + problem + "; no other client may write to the copied keys before the copy is complete");
+        return new IllegalStateException("the copy differs from its source: the key " + KeyText.of(key) + " " + problem
+                + "; no other client may write to the copied keys before the copy is complete");
     }
 
     LiveReport report(long stored, long deleted) {

@@ -256,8 +256,8 @@ public final class LiveCopy {
     private @Nullable String conflict(@Nullable Job saved, Job job, Comparison planned) {
         if (saved != null
                 && !(saved.cluster().equals(job.cluster()) && saved.prefix().equals(prefix))) {
-            return "it is of the cluster " + saved.cluster() + " with the prefix "
-                    + KeyText.of(saved.prefix()) + ", not of " + job.cluster() + " with " + KeyText.of(prefix);
+            return "it is of the cluster " + saved.cluster() + " with the prefix " + KeyText.of(saved.prefix())
+                    + ", not of " + job.cluster() + " with " + KeyText.of(prefix);
         }
         if (planned.index() < position) {
             return "it has reached the index " + position + ", and this source only " + planned.index();

@@ -91,7 +91,8 @@ class ReplayedLoginTest {
         int login = log.size() - 1;
         test.log.replay(log.subList(0, login));
         Runnable delivery = test.log.miss(log.subList(login, log.size()));
-        try (InputStream rows = StoreStreams.open(test.engine, test.member.state().openSnapshots())) {
+        try (InputStream rows =
+                StoreStreams.open(test.engine, test.member.state().openSnapshots())) {
             test.member
                     .applyParts()
                     .applier()

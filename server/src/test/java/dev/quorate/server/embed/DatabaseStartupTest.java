@@ -201,13 +201,12 @@ class DatabaseStartupTest {
     @Tag("slow")
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    @SuppressWarnings("try") // one case closes the larger instance early
     void startsAgainWithAllThatItHasAccepted(boolean besideALargerOne, boolean emptied) {
         EmbeddedMember.Builder small = instance().memoryBytes(64 << 20).autoCompaction(Duration.ZERO);
         String prefix = "k".repeat(2 << 10); // so that deletions add to the size
-        try (EmbeddedMember larger = instance()
-                .memoryBytes(256 << 20)
-                .autoCompaction(Duration.ZERO)
-                .start()) {
+        try (EmbeddedMember larger =
+                instance().memoryBytes(256 << 20).autoCompaction(Duration.ZERO).start()) {
             put(larger, KEY);
             if (!besideALargerOne) {
                 larger.close();

@@ -184,7 +184,8 @@ final class SharedLastCopyTest {
             RangeRequest all = RangeRequest.of(SharedClients.ALL);
             world.require(
                     world.fails(services.kv().range(all))
-                            && world.fails(services.kv().range(all.toBuilder().serializable(true).build())),
+                            && world.fails(services.kv()
+                                    .range(all.toBuilder().serializable(true).build())),
                     "the token reads no key");
         }
 

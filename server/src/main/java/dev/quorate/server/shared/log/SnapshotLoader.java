@@ -148,8 +148,8 @@ final class SnapshotLoader {
         } else if (quota > replica.limits().capacity()) {
             // The last writes to a full store exceed its quota, and deletions add to that until they are compacted.
             // The tolerance is small if a lower quota would stop the writes of other instances.
-            boolean lowers = !fold.instances.isEmpty()
-                    && fold.quota() > replica.limits().capacity();
+            boolean lowers =
+                    !fold.instances.isEmpty() && fold.quota() > replica.limits().capacity();
             requireCapacity(replica, "the store has", replica.sizeBytes(), lowers ? 1.25 : 2);
         }
     }
