@@ -70,7 +70,8 @@
 {{- define "quorate.checkDatabase" }}
 {{- $name := include "quorate.name" . }}
 {{- $database := default dict .Values.database }}
-{{- $was := lookup "apps/v1" "Deployment" .Release.Namespace $name | dig "metadata" "annotations" dict }}
+{{- $deployment := lookup "apps/v1" "Deployment" .Release.Namespace $name }}
+{{- $was := dig "metadata" "annotations" dict $deployment }}
 {{- if not $database.url }}
   {{- range $key, $value := $database }}
     {{- if $value }}{{ fail (printf "database.%s has no effect without a database; set database.url" $key) }}{{ end }}
@@ -113,6 +114,22 @@
       {{- fail (printf "settings.%s does not apply with database.url, because instances do not run Raft; remove it" $flag) }}
     {{- end }}
   {{- end }}
+  {{- include "quorate.checkCopiesKept" (list . $deployment) }}
+{{- end }}
+{{- end }}
+
+{{/*
+Takes the root context and the running Deployment. Kubernetes stops the oldest unready pods to make room for a further update.
+Even a single update replaces all pods as soon as a database answers, which may have lost the data.
+*/}}
+{{- define "quorate.checkCopiesKept" }}
+{{- $root := first . }}
+{{- $status := dig "status" dict (last .) }}
+{{- $was := dig "metadata" "annotations" dict (last .) }}
+{{- $changes := ne (get $was "quorate/pod-checksum") (include "quorate.podChecksum" $root) }}
+{{- $permitted := eq (get $was "quorate/discard-copies") (toString $root.Release.Revision) }}
+{{- if and $changes $status.replicas (not $status.readyReplicas) (not $permitted) }}
+  {{- fail (printf "no pod is ready, and this upgrade would stop pods that may have the last copy of the data; repair the database first, or see \"While the database is unreachable\" in the manual. If you have saved their copies, or no pod was ever ready, permit one upgrade with: kubectl -n %s annotate --overwrite deployment %s quorate/discard-copies=%d" $root.Release.Namespace (include "quorate.name" $root) $root.Release.Revision) }}
 {{- end }}
 {{- end }}
 

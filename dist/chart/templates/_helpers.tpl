@@ -85,6 +85,7 @@ storageClassName: {{ quote . }}
 {{/* Changes with every upgrade that may restart the pods. */}}
 {{- define "quorate.podChecksum" -}}
 {{- $values := omit .Values "pods" "storage" "serviceMonitor" "global" "enabled" "prefixQuotas" "database" }}
-{{- if .Values.prefixQuotas }}{{ $_ := set $values "prefixQuotas" true }}{{ end -}}
+{{- if .Values.prefixQuotas }}{{ $_ := set $values "prefixQuotas" true }}{{ end }}
+{{- if (.Values.database).url }}{{ $_ := set $values "database" .Values.database }}{{ end -}}
 {{ list .Chart.Version .Chart.AppVersion $values | toJson | sha256sum }}
 {{- end }}

@@ -11,6 +11,7 @@ metadata:
   annotations: # for the checks of the next upgrade
     quorate/database: "true"
     quorate/schema: {{ include "quorate.schema" . | quote }}
+    quorate/pod-checksum: {{ include "quorate.podChecksum" . | quote }}
     {{- include "quorate.secretAnnotations" . }}
 spec:
   replicas: {{ default 2 $database.instances }}
