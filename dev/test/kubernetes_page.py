@@ -1,4 +1,4 @@
-"""The scenarios of dev/test/kubernetes, which calls this on its node. They run the commands of the page as written."""
+"""The steps of dev/test/kubernetes, and its scenarios for Raft. They run the commands of the manual as written."""
 
 import base64
 import json
@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import sys
 import time
+from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -15,7 +16,7 @@ from pathlib import Path
 from kubernetes_clients import Endpoints, Gateway, Writers, encoded, hold_lock
 
 HERE = Path(__file__).resolve().parent
-PAGE = (HERE.parents[1] / "docs/operators/kubernetes.md").read_text()
+PAGE = "".join((HERE.parents[1] / "docs/operators" / name).read_text() for name in ("kubernetes.md", "helm-chart.md"))
 BLOCKS: dict[str, str] = dict(re.findall(r"<!-- dev/test/kubernetes: (.+?) -->\n```sh\n(.*?)```", PAGE, re.DOTALL))
 UPGRADE = 'helm upgrade quorate "$CHART" --reset-then-reuse-values'
 unused = set(BLOCKS)
@@ -87,35 +88,39 @@ def lose_data(*ordinals: int) -> None:
     await_deletions()
 
 
-class Secured:
-    """The life of a cluster with client TLS and authentication."""
+class Loaded(ABC):
+    """An installation with client TLS and authentication, whose clients write and hold a lock."""
 
-    host = "quorate.secured.svc.cluster.local"
-
-    def __init__(self) -> None:
-        enter("secured")
+    def __init__(self, namespace: str, other_name: str = "") -> None:
+        self.host = f"quorate.{namespace}.svc.cluster.local"
+        names = ",".join(f"DNS:{name}" for name in (self.host, other_name) if name)
         new = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90"
         run(f"""{new} -subj /CN=ca -keyout ca.key -out ca.crt -addext keyUsage=keyCertSign
             {new} -subj /O=quorate -CA ca.crt -CAkey ca.key -keyout tls.key -out tls.crt \
-              -addext basicConstraints=CA:FALSE \
-              -addext 'subjectAltName=DNS:{self.host},DNS:*.quorate-peers.secured.svc.cluster.local'""")
-        self.endpoints = Endpoints("secured")
+              -addext basicConstraints=CA:FALSE -addext 'subjectAltName={names}'""")
+        self.endpoints = Endpoints(namespace)
         with step("install with TLS and a root password"):
-            follow("secure")
+            self.install()
         secret = run("kubectl get secret quorate-root -o jsonpath={.data.password}")
         self.password = base64.b64decode(secret).decode()
-        assert follow("connect").split() == ["OK", "greeting", "hello"]
         self.lock = hold_lock(self.host, self.password)
         self.held = self.client().keys("held/")
         self.writers = Writers(self.host, self.password)
+
+    @abstractmethod
+    def install(self) -> None: ...
+
+    @abstractmethod
+    def healthy_pods(self, count: int) -> list[str]:
+        """Waits until that many pods are healthy, and returns their sorted names."""
 
     def client(self) -> Gateway:
         return Gateway(self.host, self.password)
 
     def assert_nothing_lost(self, count: int) -> None:
-        assert_healthy(count)
+        names = self.healthy_pods(count)
         pods = self.endpoints.ready()
-        assert sorted(pods) == [f"quorate-{n}" for n in range(count)], pods
+        assert sorted(pods) == names, pods
         acknowledged = set(self.writers.acknowledged.copy())
         for pod, address in pods.items():
             lost = acknowledged - set(Gateway(address, self.password).keys("writes/"))
@@ -132,6 +137,22 @@ class Secured:
             assert not self.endpoints.loop.failures, self.endpoints.loop.failures
             writes, pause = len(self.writers.acknowledged), self.writers.longest_pause(began)
             print(f"  {writes} writes so far; the longest pause was {pause:.1f} s")
+
+
+class Secured(Loaded):
+    """The life of a cluster with client TLS and authentication."""
+
+    def __init__(self) -> None:
+        enter("secured")
+        super().__init__("secured", "*.quorate-peers.secured.svc.cluster.local")
+
+    def install(self) -> None:
+        follow("secure")
+        assert follow("connect").split() == ["OK", "greeting", "hello"]
+
+    def healthy_pods(self, count: int) -> list[str]:
+        assert_healthy(count)
+        return [f"quorate-{n}" for n in range(count)]
 
     def upgrade(self) -> None:
         # The next release is the staged one under another version. It keeps few Raft entries, for the next step.
@@ -498,24 +519,3 @@ def bucket() -> None:
     cluster.move()
     cluster.disconnect()
     cluster.server.terminate()
-
-
-def main(names: list[str]) -> None:
-    scenarios = {"migrated": migrated, "secured": secured, "bucket": bucket}
-    if not set(names) <= set(scenarios):
-        sys.exit(f"kubernetes: the scenarios are {', '.join(scenarios)}")
-    assert len(BLOCKS) == PAGE.count("```sh"), "each block of commands needs a name"
-    os.chdir(os.environ["WORK"])
-    os.environ.update(CHART=str(next(Path(os.environ["STAGED"]).glob("quorate-*.tgz"))), IMAGE="localhost/quorate")
-    try:
-        for name in names or scenarios:
-            scenarios[name]()
-    except Exception:
-        logs = 'for pod in $(kubectl get pod -o name); do echo "== $pod"; kubectl logs --tail 15 "$pod" || :; done'
-        print(attempt(f"kubectl get pod; kubectl events | tail -n 10; {logs}").stdout)
-        raise
-    assert names or not unused, f"these blocks were not run: {unused}"
-
-
-if __name__ == "__main__":
-    main(sys.argv[1:])
