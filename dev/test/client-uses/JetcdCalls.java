@@ -2,9 +2,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.Election;
 import io.etcd.jetcd.election.LeaderResponse;
 import io.etcd.jetcd.support.Observers;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Scanner;
@@ -14,13 +16,15 @@ import java.util.concurrent.CompletableFuture;
 record JetcdCalls(Client client, String id, ByteSequence key, CompletableFuture<Void> released) {
     private static final int TTL_SECONDS = 60;
 
-    public static void main(String[] endpoints) {
+    public static void main(String[] arguments) {
+        String[] endpoints = Arrays.copyOfRange(arguments, 2, arguments.length);
         Map<String, JetcdCalls> calls = new HashMap<>();
         // A rollout can move a waiting lock call once per server, but jetcd retries only twice by default.
-        try (Client client = Client.builder()
-                        .endpoints(endpoints)
-                        .retryMaxAttempts(endpoints.length)
-                        .build();
+        ClientBuilder builder = Client.builder().endpoints(endpoints).retryMaxAttempts(endpoints.length);
+        if (!arguments[0].isEmpty()) {
+            builder.user(ByteSequence.from(arguments[0], UTF_8)).password(ByteSequence.from(arguments[1], UTF_8));
+        }
+        try (Client client = builder.build();
                 Scanner input = new Scanner(System.in, UTF_8)) {
             while (input.hasNext()) {
                 String id = input.next();

@@ -28,10 +28,12 @@ Client = Callable[[str, str], Call]  # takes a verb and a key
 
 
 class Library:
-    """A program that makes calls with a client library. Its arguments are the endpoints.
+    """A program that makes calls with a client library.
 
+    Its arguments are a user and a password, which are empty without authentication, and then the endpoints.
     Each input line is "ID VERB KEY", and each output line "ID TEXT" or "ID failed: CAUSE". The verbs "lock" and
     "campaign" print once they have won, and hold until the verb "release". The other verbs print each value they see.
+    "increment" and "reread" also print "behind" for each "future revision" error, and end with "done".
     """
 
     def __init__(self, process: Process) -> None:

@@ -48,8 +48,11 @@ def campaign(store: Etcd3, name: str, released: threading.Event) -> None:
 
 def run(name: str, verb: str, key: str, released: threading.Event) -> None:
     namespace, scope = key.rsplit("/", 1)
-    hosts = [url.removeprefix("http://") for url in sys.argv[1:]]
+    user, password, *urls = sys.argv[1:]
+    hosts = [url.removeprefix("http://") for url in urls]
     config = dict(name=name, namespace=namespace, scope=scope, hosts=hosts, ttl=60, loop_wait=10, retry_timeout=20)
+    if user:
+        config.update(username=user, password=password)
     try:
         {"observe": observe, "campaign": campaign}[verb](Etcd3(config, get_mpp({})), name, released)
     except Exception as error:

@@ -41,6 +41,8 @@ class Store:
 
     def __init__(self, scenario: Scenario, name: str, commands: list[list[str]]) -> None:
         self.scenario, self.name = scenario, name
+        self.user = self.password = ""
+        self.tokens: dict[int, str] = {}
         self.urls = [free_url() for _ in commands]
         self.commands = [
             [*command, f"--name={name}{n}", f"--listen-client-urls={url}", f"--advertise-client-urls={url}"]
@@ -58,6 +60,30 @@ class Store:
         for server in self.servers:
             server.wait()
 
+    def roll_out(self) -> None:
+        for n, command in enumerate(self.commands):
+            self.servers[n].terminate()
+            self.servers[n].wait(self.scenario.patience)
+            self.servers[n] = self.scenario.start(self.name, *command)
+            self.await_writes()
+
+    def require_passwords(self) -> None:
+        """Turns authentication on. From then on, the suite and its clients are a user who may use all keys below /."""
+        user, password = "app", "password-of-app"
+        for path, body in (
+            ("user/add", {"name": "root", "password": "password-of-root"}),
+            ("role/add", {"name": "root"}),
+            ("user/grant", {"user": "root", "role": "root"}),
+            ("user/add", {"name": user, "password": password}),
+            ("role/add", {"name": user}),
+            ("role/grant", {"name": user, "perm": {"permType": "READWRITE", **children("")}}),
+            ("user/grant", {"user": user, "role": user}),
+            ("enable", {}),
+        ):
+            self.request("auth/" + path, body)
+        self.user, self.password = user, password
+        self.await_writes()
+
     def await_writes(self) -> None:
         def writable() -> bool:
             for server in self.servers:
@@ -67,9 +93,22 @@ class Store:
         self.scenario.wait("a write on each server", writable)
 
     def request(self, path: str, body: object, server: int = 0) -> dict[str, Any]:
+        if not self.user:
+            return self.post(path, body, server, {})
+        if server in self.tokens:
+            try:
+                return self.post(path, body, server, {"Authorization": self.tokens[server]})
+            except ConnectionError as error:
+                if "invalid auth token" not in str(error):
+                    raise
+        login = self.post("auth/authenticate", {"name": self.user, "password": self.password}, server, {})
+        self.tokens[server] = login["token"]
+        return self.post(path, body, server, {"Authorization": login["token"]})
+
+    def post(self, path: str, body: object, server: int, headers: dict[str, str]) -> dict[str, Any]:
         try:
             with closing(http.client.HTTPConnection(self.urls[server].removeprefix("http://"), timeout=15)) as gateway:
-                gateway.request("POST", "/v3/" + path, json.dumps(body))
+                gateway.request("POST", "/v3/" + path, json.dumps(body), headers)
                 response: dict[str, Any] = json.load(gateway.getresponse())
         except (OSError, ValueError, http.client.HTTPException) as error:
             raise ConnectionError(f"{path}: {error}") from error
@@ -151,13 +190,6 @@ class Instances(Store):
     def switch_over(self) -> None:
         self.primary.stop()  # a clean shutdown sends all of the WAL to the standby
         self.standby.run("postgres_run pg_ctl promote --silent")
-
-    def roll_out(self) -> None:
-        for n, command in enumerate(self.commands):
-            self.servers[n].terminate()
-            self.servers[n].wait(self.scenario.patience)
-            self.servers[n] = self.scenario.start(self.name, *command)
-            self.await_writes()
 
     def restart_everything(self) -> None:
         self.kill()

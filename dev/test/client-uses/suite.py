@@ -1,13 +1,15 @@
 """Takes etcdctl, etcd's Go client, jetcd and Patroni's store client through routine events, under writes.
 
-  etcd         three members of real etcd are killed and restarted
-  restart      the database of three instances restarts
-  switchover   the database stops, and its standby is promoted
-  rollout      the instances restart in turn
-  everything   the instances are killed, and restart after the database
+  etcd             three members of real etcd are killed and restarted
+  restart          the database of three instances restarts
+  switchover       the database stops, and its standby is promoted
+  rollout          the instances restart in turn
+  everything       the instances are killed, and restart after the database
+  etcd-passwords   the members of real etcd restart in turn, and the libraries log in with a password
+  passwords        the same with three instances
 
 Exits with 0 if each use has worked before each event, and has survived it. The uses that etcd's restart ends may also
-end in "rollout" and "everything", which break their connections too.
+end in "rollout", "everything" and "passwords", which break their connections too.
 Requires Go, Maven, and the programs of dev/install-etcd and dev/install-postgres in the folders QUORATE_TEST_ETCD and
 QUORATE_TEST_POSTGRES.
 """
@@ -22,23 +24,37 @@ import tempfile
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from functools import partial
+from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
-from calls import TOP, Library, build_libraries, etcdctl
+from calls import TOP, Client, Library, build_libraries, etcdctl
 from scenario import Failure, Scenario
 from stores import Etcd, Instances, Store
 from uses import Steps, Writer, all_uses
 
+
+@dataclass
+class Event:
+    happen: Callable[[Any], None]  # takes the store
+    # On etcd, exactly these uses must end. Otherwise a bug in the suite could excuse a failure of Quorate.
+    may_end: frozenset[str] = frozenset()
+    on_etcd: bool = False
+    standby: bool = False
+    passwords: bool = False
+
+
+ENDED_BY_ETCD = frozenset({"jetcd candidate", "jetcd observer"})
 EVENTS = {
-    "restart": Instances.restart_database,
-    "switchover": Instances.switch_over,
-    "rollout": Instances.roll_out,
-    "everything": Instances.restart_everything,
+    "etcd": Event(Etcd.restart, ENDED_BY_ETCD, on_etcd=True),
+    "restart": Event(Instances.restart_database),
+    "switchover": Event(Instances.switch_over, standby=True),
+    "rollout": Event(Store.roll_out, ENDED_BY_ETCD),
+    "everything": Event(Instances.restart_everything, ENDED_BY_ETCD),
+    "etcd-passwords": Event(Store.roll_out, ENDED_BY_ETCD, on_etcd=True, passwords=True),
+    "passwords": Event(Store.roll_out, ENDED_BY_ETCD, passwords=True),
 }
 KEEP_CONNECTIONS = {"restart", "switchover"}
-# Restarting real etcd must end exactly these uses. Otherwise a bug in the suite could excuse a failure of Quorate.
-ENDED_BY_ETCD = {"jetcd candidate", "jetcd observer"}
 # After an outage of about six seconds, instances end the streams that require a leader. A busy machine can cause one.
 LONG_OUTAGE_SECONDS = 5
 ATTEMPTS = 3
@@ -55,31 +71,27 @@ def advance(steps: Steps) -> str:
     return ""
 
 
-def prepare(scenario: Scenario, event: str, etcd: Path, dist: Path) -> tuple[Store, Callable[[], None]]:
-    if event == "etcd":
-        members = Etcd(scenario, etcd, "member", 3)
-        return members, members.restart
-    instances = Instances(scenario, dist, standby=event == "switchover")
-    return instances, partial(EVENTS[event], instances)
-
-
-def run(scenario: Scenario, event: str, dist: Path, libraries: Libraries) -> tuple[float, dict[str, str]]:
+def run(scenario: Scenario, event: Event, dist: Path, libraries: Libraries) -> tuple[float, dict[str, str]]:
     """Returns the seconds until all servers accepted writes again, and each use's result after that."""
     etcd = Path(os.environ["QUORATE_TEST_ETCD"]).resolve()
-    store, happen = prepare(scenario, event, etcd, dist)
-    clients = {"etcdctl": etcdctl(scenario, etcd, store.urls, Etcd(scenario, etcd, "mirror", 1).urls[0])}
+    store = Etcd(scenario, etcd, "member", 3) if event.on_etcd else Instances(scenario, dist, event.standby)
+    clients: dict[str, Client] = {}
+    if event.passwords:
+        store.require_passwords()
+    else:
+        clients["etcdctl"] = etcdctl(scenario, etcd, store.urls, Etcd(scenario, etcd, "mirror", 1).urls[0])
     for name, command in libraries.items():
-        clients[name] = Library(scenario.start(name, *command, *store.urls))
+        clients[name] = Library(scenario.start(name, *command, store.user, store.password, *store.urls))
     writer = Writer(store)
     uses = all_uses(store, writer, clients)
     with ThreadPoolExecutor(len(uses) + 1) as threads:
         try:
             threads.submit(writer.run)
-            for name, cause in zip(uses, threads.map(advance, uses.values()), strict=True):
-                if cause:
-                    raise Failure(f"{name} did not work before the event: {cause}")
+            causes = zip(uses, threads.map(advance, uses.values()), strict=True)
+            if broken := [f"{name}: {cause}" for name, cause in causes if cause]:
+                raise Failure(f"these uses did not work before the event: {'; '.join(broken)}")
             began = time.monotonic()
-            happen()
+            event.happen(store)
             store.await_writes()
             return time.monotonic() - began, dict(zip(uses, threads.map(advance, uses.values()), strict=True))
         finally:
@@ -89,7 +101,7 @@ def run(scenario: Scenario, event: str, dist: Path, libraries: Libraries) -> tup
 def check(event: str, work: Path, options: argparse.Namespace, libraries: Libraries) -> None:
     for attempt in range(ATTEMPTS):
         with Scenario(work / f"{event}-{attempt}", options.patience) as scenario:
-            seconds, outcomes = run(scenario, event, options.dist.resolve(), libraries)
+            seconds, outcomes = run(scenario, EVENTS[event], options.dist.resolve(), libraries)
         print(f"{event}: all servers accepted writes after {seconds:.1f} s")
         failed = {name for name, cause in outcomes.items() if cause}
         for name in sorted(failed):
@@ -98,10 +110,11 @@ def check(event: str, work: Path, options: argparse.Namespace, libraries: Librar
         if not (event in KEEP_CONNECTIONS and seconds > LONG_OUTAGE_SECONDS and leaderless):
             break
         print(f"{event}: the outage was too long in attempt {attempt + 1} of {ATTEMPTS}")
-    if unexpected := failed if event in KEEP_CONNECTIONS else failed - ENDED_BY_ETCD:
+    may_end = EVENTS[event].may_end
+    if unexpected := failed - may_end:
         raise Failure(f"these uses did not survive: {', '.join(sorted(unexpected))}")
-    if event == "etcd" and failed != ENDED_BY_ETCD:
-        raise Failure(f"remove these survivors from ENDED_BY_ETCD: {', '.join(sorted(ENDED_BY_ETCD - failed))}")
+    if EVENTS[event].on_etcd and failed != may_end:
+        raise Failure(f"these uses survive on etcd, so do not excuse them: {', '.join(sorted(may_end - failed))}")
     print(f"PASSED: clients: {event}: {len(outcomes) - len(failed)} of {len(outcomes)} uses survive")
 
 
@@ -116,10 +129,9 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--patience", type=int, default=90, metavar="SECONDS", help="limit of each wait; default: 90")
     parser.add_argument("--install", action="store_true", help="only install the clients into target/clients")
     options = parser.parse_args()
-    known = ["etcd", *EVENTS]
-    if unknown := set(options.events) - set(known):
+    if unknown := set(options.events) - set(EVENTS):
         parser.error(f"unknown event {min(unknown)}")
-    options.events = list(dict.fromkeys(options.events or known))
+    options.events = list(dict.fromkeys(options.events or EVENTS))
     if not options.install:
         for variable in ("QUORATE_TEST_ETCD", "QUORATE_TEST_POSTGRES"):
             if not os.path.isdir(os.environ.get(variable, "")):

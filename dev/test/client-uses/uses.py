@@ -12,7 +12,7 @@ from functools import partial
 
 from calls import Call, Client
 from scenario import Failure
-from stores import Store, children, encode
+from stores import Etcd, Store, children, encode
 
 Steps = Iterator[None]
 
@@ -148,6 +148,44 @@ def waiter(use: Use) -> Steps:
     hand_over(second, third, place)
 
 
+def finish(use: Use) -> list[int]:
+    """Runs three calls that read at recent revisions side by side, and returns their numbers.
+
+    A member of etcd refuses such a read if it is still applying the revision. An instance must catch up instead.
+    """
+    calls = [use.start() for _ in range(3)]
+    use.wait("the last attempt", lambda: all("done" in call.lines() for call in calls))
+    results = [line for call in calls for line in call.lines() if line != "done"]
+    numbers = [int(result) for result in results if result != "behind"]
+    if refused := len(results) - len(numbers):
+        summary = f'{refused} of {len(results)} attempts failed with "future revision"'
+        if not (isinstance(use.store, Etcd) and numbers):
+            raise Failure(summary)
+        print(f"on etcd, {use.key}: {summary}")
+    return numbers
+
+
+def transactions(use: Use) -> Steps:
+    """Competing transactions raise a counter, and each commits another value."""
+    committed: list[int] = []
+
+    def compete() -> None:
+        committed.extend(finish(use))
+        if sorted(committed) != list(range(1, len(committed) + 1)):
+            raise Failure(f"the transactions have skipped or repeated a value: {sorted(committed)}")
+
+    compete()
+    yield
+    compete()
+
+
+def fresh_read(use: Use) -> Steps:
+    """A revision that one server has just written can be read on the next."""
+    finish(use)
+    yield
+    finish(use)
+
+
 def all_uses(store: Store, writer: Writer, clients: dict[str, Client]) -> dict[str, Steps]:
     recipes = "etcdctl go jetcd"
     table: list[tuple[str, str, str, Callable[[Use], Steps]]] = [
@@ -155,6 +193,8 @@ def all_uses(store: Store, writer: Writer, clients: dict[str, Client]) -> dict[s
         ("etcdctl jetcd", "busy watch", "watch", busy),
         ("etcdctl", "mirror", "mirror", busy),
         ("go", "resolver", "resolve", partial(successor, value=lambda name: json.dumps({"Addr": name}))),
+        ("go", "STM", "increment", transactions),
+        ("go", "fresh read", "reread", fresh_read),
         (recipes, "lock holder", "lock", holder),
         (recipes, "lock waiter", "lock", waiter),
         (recipes + " patroni", "leader", "campaign", holder),

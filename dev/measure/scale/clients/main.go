@@ -1,4 +1,4 @@
-// Makes calls with the packages concurrency and naming of etcd's Go client for dev/test/clients, and retries none of them.
+// Makes calls with the packages concurrency and naming of etcd's Go client for dev/test/clients. It retries none of them, except in repeat.
 // The class Library in dev/test/client-uses/calls.py describes the input and output.
 package main
 
@@ -26,7 +26,7 @@ type call struct {
 }
 
 func main() {
-	client, err := clientv3.NewFromURLs(os.Args[1:])
+	client, err := clientv3.New(clientv3.Config{Username: os.Args[1], Password: os.Args[2], Endpoints: os.Args[3:]})
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -51,8 +51,13 @@ func main() {
 }
 
 func (c call) run(ctx context.Context, verb string) error {
-	if verb == "resolve" {
+	switch verb {
+	case "resolve":
 		return c.resolve()
+	case "increment":
+		return c.repeat(ctx, c.increment)
+	case "reread":
+		return c.repeat(ctx, c.reread)
 	}
 	session, err := concurrency.NewSession(c.client)
 	if err != nil {
