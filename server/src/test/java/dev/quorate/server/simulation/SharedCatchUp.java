@@ -95,7 +95,10 @@ final class SharedCatchUp extends SharedScript {
 
     private void listLeases(Services services) {
         SharedLeases.Held lease = world.leases.grant(writer, 20);
-        world.await(5, "a lease is granted", () -> writer.member.state().lessor().list().contains(lease.id));
+        world.await(
+                5,
+                "a lease is granted",
+                () -> writer.member.state().lessor().list().contains(lease.id));
         world.require(world.get(services.leases().leases()).ids().contains(lease.id), RULE);
         world.get(world.leases.revoke(writer, lease));
         world.require(!world.get(services.leases().leases()).ids().contains(lease.id), RULE);
@@ -196,7 +199,8 @@ final class SharedCatchUp extends SharedScript {
         try (WatchStream stream = client().watches().open(() -> {})) {
             WatchCreateRequest large = WatchCreateRequest.of(KeyRange.single(Bytes.utf8("k".repeat(100_000))));
             LongStream.range(0, 30).forEach(count -> stream.create(large));
-            List<Long> created = drain(stream).stream().map(WatchResponse::watchId).toList();
+            List<Long> created =
+                    drain(stream).stream().map(WatchResponse::watchId).toList();
             world.require(
                     created.size() >= 15
                             && created.equals(
