@@ -58,6 +58,7 @@ module dev.quorate.api {
             dev.quorate.ctl,
             dev.quorate.library,
             dev.quorate.log.postgres,
+            dev.quorate.migrate,
             dev.quorate.mvcc,
             dev.quorate.proxy,
             dev.quorate.raft.spi,
