@@ -19,6 +19,8 @@ import dev.quorate.raft.spi.SharedLog.Server;
 import dev.quorate.raft.spi.SharedLog.Tail;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.raft.spi.SharedLogException.Kind;
+import dev.quorate.server.shared.failover.Losses;
+import dev.quorate.server.shared.failover.ReplacedServers;
 import dev.quorate.server.shared.log.Phase.Unlogged;
 import dev.quorate.server.shared.loop.Lane;
 import dev.quorate.server.shared.loop.Loop;

@@ -1,30 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.shared.log;
+package dev.quorate.server.shared.failover;
 
 import dev.quorate.raft.spi.SharedLogException;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.apiguardian.api.API;
 
 /**
  * The identities to which an instance never returns. Only a later hello shows that a server was replaced, because a
  * mere answer of another server may come from a deposed primary.
  */
-final class ReplacedServers {
+@API(status = API.Status.INTERNAL)
+public final class ReplacedServers {
     private static final int COUNT_MAX = 256;
 
     private final Set<String> replaced = new LinkedHashSet<>();
     private String confirming = ""; // the last server that has confirmed an append
 
-    void confirmedBy(String identity) {
+    public void confirmedBy(String identity) {
         if (!confirming.equals(identity)) {
             add(confirming);
             confirming = identity;
         }
     }
 
-    /** @param logged the identities that the log has had, the current one last */
-    void requireCurrent(String identity, Deque<String> logged) {
+    /** Refuses a replaced identity, given those that the log has had, with the current one last. */
+    public void requireCurrent(String identity, Deque<String> logged) {
         logged.stream().filter(one -> !one.equals(logged.getLast())).forEach(this::add);
         if (replaced.contains(identity)) {
             throw new SharedLogException(

@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.shared.log;
+package dev.quorate.server.shared.failover;
 
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** Counts and reports the occasions on which the database has lost rows that this instance had applied. */
-final class Losses {
+@API(status = API.Status.INTERNAL)
+public final class Losses {
     private static final long REPORT_NANOS = TimeUnit.MINUTES.toNanos(15);
 
     private @Nullable Problem last;
@@ -16,7 +18,7 @@ final class Losses {
     private long count;
     private boolean recovering; // from a witnessed loss, which may take several reloads
 
-    void witnessed(String cause, long now) {
+    public void witnessed(String cause, long now) {
         if (!recovering) {
             report(cause, now);
             count++;
@@ -24,7 +26,7 @@ final class Losses {
         }
     }
 
-    void suspected(long revision, long now) {
+    public void suspected(long revision, long now) {
         if (!recovering) {
             report(
                     "the database may have lost writes up to revision " + revision
@@ -33,7 +35,7 @@ final class Losses {
         }
     }
 
-    void recovered() {
+    public void recovered() {
         recovering = false;
     }
 
@@ -42,11 +44,11 @@ final class Losses {
         lastNanos = now;
     }
 
-    long count() {
+    public long count() {
         return count;
     }
 
-    void addProblem(List<Problem> found, long now) {
+    public void addProblem(List<Problem> found, long now) {
         if (last != null && now - lastNanos < REPORT_NANOS) {
             found.add(last);
         }
