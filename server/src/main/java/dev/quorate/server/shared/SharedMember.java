@@ -95,7 +95,8 @@ public record SharedMember(Member member, SharedConsensus log) {
             implements Roster {
         @Override
         public boolean holdsLastCopy() {
-            return !log.contact().up() && !replica.isSetBack();
+            // The contact is refreshed only by a timer. An instance that reports a leader again gives ordinary tokens.
+            return !log.contact().up() && log.status().leaderId() == 0 && !replica.isSetBack();
         }
 
         @Override

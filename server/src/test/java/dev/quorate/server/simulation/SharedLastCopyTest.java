@@ -16,6 +16,7 @@ import dev.quorate.api.model.AuthenticateResponse;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.security.SnapshotToken;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.spi.FakeDatabase.Tables;
 import java.util.ArrayList;
@@ -122,6 +123,10 @@ final class SharedLastCopyTest {
             if (kind == 1) {
                 database.restore(backup);
             }
+            world.await(40, "the outage ends", () -> holder.log.status().leaderId() != 0);
+            world.require(
+                    !SnapshotToken.is(world.get(logIn(holder, "", "root", password))),
+                    "an instance that reports a leader gives an ordinary token");
             awaitService();
             world.pass(SECOND);
             for (SharedInstance instance : world.instances) {
