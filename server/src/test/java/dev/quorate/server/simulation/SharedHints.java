@@ -113,6 +113,7 @@ final class SharedHints extends SharedScript {
     private void calmDown() {
         database.hints = true;
         world.pauseMillis = 0;
+        world.leases.awaitLastRenewal();
         world.await(
                 2 * SharedLeases.TTL_MAX,
                 "each lease ends",

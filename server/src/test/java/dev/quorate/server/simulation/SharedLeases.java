@@ -42,6 +42,7 @@ final class SharedLeases {
     private final SharedSimulation world;
     private final List<Held> all = new ArrayList<>();
     private final List<Held> used = new ArrayList<>();
+    private long lastRenewalNanos; // of those that are planned
 
     SharedLeases(SharedSimulation world) {
         this.world = world;
@@ -66,11 +67,17 @@ final class SharedLeases {
             used.remove(lease);
             long delay = lease.validUntil - world.nanos() + world.dice(150 + 100 * (int) lease.ttlSeconds) * MILLI;
             world.after(delay, () -> renew(instance, lease));
+            lastRenewalNanos = Math.max(lastRenewalNanos, world.nanos() + delay);
         } else if (dice < 7 && !lease.competes) {
             lock(instance, lease);
         } else {
             renew(instance, lease);
         }
+    }
+
+    /** Waits until the clients have sent the renewals that they planned before the load ended. */
+    void awaitLastRenewal() {
+        world.pass(Math.max(0, lastRenewalNanos - world.nanos()));
     }
 
     Held grant(SharedInstance instance, long ttlSeconds) {
