@@ -18,6 +18,7 @@ final class Corruption {
     private final Loop loop;
     private long scrubDueNanos;
     private boolean suspected;
+    private String server = ""; // the identity in the last catalog
     private @Nullable String cause; // lasts until a full scrub has passed
     private int owedSnapshots;
     private int attempts;
@@ -39,6 +40,12 @@ final class Corruption {
 
     boolean needsSnapshot() {
         return owedSnapshots > 0;
+    }
+
+    /** Drops a suspicion if another server answers, since the scrub may have looked there for this one's parts. */
+    void surveyed(String identity) {
+        suspected &= server.equals(identity);
+        server = identity;
     }
 
     /** @param full whether the scrub has covered both snapshots and the later rows */

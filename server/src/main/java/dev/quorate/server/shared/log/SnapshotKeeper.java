@@ -144,6 +144,7 @@ final class SnapshotKeeper {
         dueBytes =
                 onlyCopy || miscounts ? 0 : newest.logBytes() + Math.max(options.snapshotBytes(), newest.sizeBytes());
         surveyedNanos = now;
+        corruption.surveyed(catalog.server().identity());
         boolean deletesFallback = kept.size() + (catalog.hasOrigin() ? 1 : 0) > KEPT;
         if (corruption.isScrubDue() && !onlyCopy) {
             Position start = kept.size() < KEPT ? Position.ORIGIN : kept.get(1).position();
