@@ -240,11 +240,11 @@ class DatabaseRestoreTest {
     @Test
     void setsAQuotaThatTheCurrentKeysFit() {
         FakeDatabase database = new FakeDatabase();
-        CurrentRows rows = history(3, 300_000);
+        CurrentRows rows = history(3, 450_000);
         restore(rows, database.connect());
 
-        assertThat(rows.sizeBytes / 300_000).isEqualTo(model.size());
-        assertThatThrownBy(instance(database).memoryBytes(7 * rows.sizeBytes)::start)
+        assertThat(rows.sizeBytes / 450_000).isEqualTo(model.size());
+        assertThatThrownBy(instance(database).memoryBytes(3 * rows.sizeBytes)::start)
                 .hasMessageContaining("raise the heap size");
         try (EmbeddedMember member = instance(database).memoryBytes(256 << 20).start()) {
             assertThat(member.maintenance().status().join().dbSizeQuotaBytes()).isGreaterThan(16 << 20);
