@@ -104,7 +104,7 @@ public final class Session {
         return client().within(deadline);
     }
 
-    /** Creates a client without a time limit that can save a snapshot even if the instance has lost its database. */
+    /** Creates a client without a timeout that can save a snapshot even if the instance has lost its database. */
     public Client snapshotClient() {
         return client(settings, true);
     }
