@@ -4,6 +4,7 @@ package dev.quorate.raft.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.testing.FileTrace;
 import dev.quorate.raft.log.LogFiles.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,9 +14,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DiskFilesTest {
     private static final int SIZE = 4 * LogFiles.ALIGNMENT;
@@ -81,5 +86,45 @@ class DiskFilesTest {
                     .hasMessageContaining("locked by another process");
         }
         files.open("a").close();
+    }
+
+    /** The opener accepts direct I/O and ignores it, so that both ways of writing run on each file system. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Linux", "Mac OS X"})
+    void syncsANewFileAndEachWriteBeforeItReturns(String system) throws IOException {
+        FileTrace trace = new FileTrace(folder);
+        DiskFiles files = new DiskFiles(trace.root(), true, system, (file, options) -> {
+            Set<OpenOption> cached = new HashSet<>(options);
+            cached.remove(DiskFiles.UNCACHED);
+            return FileChannel.open(file, cached);
+        });
+        for (String name : List.of("first", "later")) { // only the later one is known to have direct I/O
+            try (LogFile file = files.create(name, SIZE)) {
+                assertThat(trace.take()).containsExactly("write " + name, "sync " + name);
+                for (int position = 0; position < SIZE; position += LogFiles.ALIGNMENT) {
+                    file.write(position, block());
+                    assertThat(trace.take()).containsExactly("write " + name, "sync " + name);
+                }
+            }
+        }
+    }
+
+    @Test
+    void syncsEachOtherChangeBeforeItReturns() throws IOException {
+        FileTrace trace = new FileTrace(folder);
+        DiskFiles files = new DiskFiles(trace.root(), true);
+
+        files.write("a", new byte[SIZE]);
+        assertThat(trace.take()).containsExactly("write a.tmp", "sync a.tmp", "move a.tmp a", "sync .");
+        files.copy("a", "b", SIZE);
+        assertThat(trace.take()).containsExactly("write b.tmp", "sync b.tmp", "move b.tmp b", "sync .");
+        files.rename("b", "c");
+        assertThat(trace.take()).containsExactly("move b c", "sync .");
+        files.erase("c", 0, 1);
+        assertThat(trace.take()).containsExactly("write c", "sync c");
+        files.truncate("c", 1);
+        assertThat(trace.take()).containsExactly("truncate c", "sync c");
+        files.sync("c");
+        assertThat(trace.take()).containsExactly("sync c", "sync .");
     }
 }

@@ -10,7 +10,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.common.jimfs.Configuration;
 import com.google.common.jimfs.Feature;
 import com.google.common.jimfs.Jimfs;
+import dev.quorate.api.testing.FileTrace;
+import dev.quorate.api.testing.ObservedFiles;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystem;
@@ -19,6 +22,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -196,5 +200,35 @@ class DurableFilesTest {
             }
             assertThat(DurableFiles.tryLock(second, false)).isTrue();
         }
+    }
+
+    @Test
+    void syncsAFileBeforeItsRenameAndTheDirectoryAfterIt() throws IOException {
+        assertThat(FileTrace.of(disk, root -> DurableFiles.write(root.resolve("a"), new byte[1])))
+                .containsExactly("write a.tmp", "sync a.tmp", "move a.tmp a", "sync .");
+        assertThat(FileTrace.of(disk, root -> DurableFiles.renameIfAbsent(root.resolve("a"), root.resolve("b"))))
+                .containsExactly("move a b", "sync .");
+    }
+
+    @Test
+    void syncsTheParentOfEachNewDirectoryAndBothParentsOfAMovedOne() throws IOException {
+        assertThat(FileTrace.of(disk, root -> DurableFiles.createPrivateDirectories(root.resolve("a/b"))))
+                .containsExactly("mkdir a", "sync .", "mkdir a/b", "sync a");
+        assertThat(FileTrace.of(disk, root -> DurableFiles.replace(root.resolve("a/b"), root.resolve("c"))))
+                .containsExactly("move a/b c", "sync .", "sync a");
+    }
+
+    @Test
+    void repeatsTheSyncOfADirectoryAfterAnInterrupt() throws IOException {
+        AtomicInteger syncs = new AtomicInteger();
+        DurableFiles.syncDirectory(ObservedFiles.of(disk, (operation, paths) -> {
+            if (syncs.incrementAndGet() == 1) {
+                Thread.currentThread().interrupt();
+                throw new ClosedByInterruptException();
+            }
+        }));
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(syncs).hasValue(2);
     }
 }

@@ -3,9 +3,9 @@ package dev.quorate.tests.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.testing.ObservedFiles;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.datadir.FileTree;
-import dev.quorate.tests.datadir.ObservedFiles;
 import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;

@@ -11,6 +11,7 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.api.testing.ObservedFiles;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalOptions;

@@ -10,6 +10,7 @@ import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.LeaseTimeToLiveResponse;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.seed.TestSeed;
+import dev.quorate.api.testing.ObservedFiles;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.server.embed.EmbeddedMember;

@@ -7,6 +7,7 @@ import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.SnapshotResponse;
+import dev.quorate.api.testing.ObservedFiles;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;

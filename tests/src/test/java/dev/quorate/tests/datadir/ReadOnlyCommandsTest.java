@@ -4,6 +4,7 @@ package dev.quorate.tests.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.seed.TestSeed;
+import dev.quorate.api.testing.ObservedFiles;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.StoreConversion;
 import dev.quorate.tests.harness.CommandLines;

@@ -9,6 +9,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.api.testing.ObservedFiles;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.StorageEngines;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.tests.datadir;
+package dev.quorate.api.testing;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,15 +18,24 @@ final class ObservedChannel extends FileChannel {
     private static final int PREALLOCATION_BYTES_MIN = 16 << 10;
 
     private final FileChannel real;
+    private final boolean syncsEachWrite;
     private final Observer observer;
 
     interface Observer {
         void before(String operation) throws IOException;
     }
 
-    ObservedChannel(FileChannel real, Observer observer) {
+    ObservedChannel(FileChannel real, boolean syncsEachWrite, Observer observer) {
         this.real = real;
+        this.syncsEachWrite = syncsEachWrite;
         this.observer = observer;
+    }
+
+    private void beforeWrite() throws IOException {
+        observer.before("write");
+        if (syncsEachWrite) {
+            observer.before("sync");
+        }
     }
 
     @Override
@@ -40,25 +49,25 @@ final class ObservedChannel extends FileChannel {
             data.position(data.limit());
             return count;
         }
-        observer.before("write");
+        beforeWrite();
         return real.write(data, position);
     }
 
     @Override
     public int write(ByteBuffer data) throws IOException {
-        observer.before("write");
+        beforeWrite();
         return real.write(data);
     }
 
     @Override
     public long write(ByteBuffer[] data, int offset, int length) throws IOException {
-        observer.before("write");
+        beforeWrite();
         return real.write(data, offset, length);
     }
 
     @Override
     public long transferFrom(ReadableByteChannel source, long position, long count) throws IOException {
-        observer.before("write");
+        beforeWrite();
         return real.transferFrom(source, position, count);
     }
 

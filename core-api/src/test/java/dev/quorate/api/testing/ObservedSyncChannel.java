@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.tests.datadir;
+package dev.quorate.api.testing;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

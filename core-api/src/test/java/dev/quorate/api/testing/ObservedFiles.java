@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.tests.datadir;
+package dev.quorate.api.testing;
 
 import java.io.File;
 import java.io.IOException;
@@ -38,7 +38,7 @@ import java.util.concurrent.ExecutorService;
 /**
  * The default file system, with an observer that is called before each change. It does not see the writes of native
  * code and of {@link java.io.RandomAccessFile}, by which the engines write their files, but it sees the syncs of the
- * engine bbolt between them.
+ * engine bbolt between them. A write with {@code DSYNC} counts as a write and a sync.
  */
 public final class ObservedFiles extends FileSystemProvider {
     private static final FileSystem REAL = FileSystems.getDefault();
@@ -112,7 +112,9 @@ public final class ObservedFiles extends FileSystemProvider {
             changed("open", path);
         }
         return new ObservedChannel(
-                DISK.newFileChannel(real(path), options, attributes), operation -> changed(operation, path));
+                DISK.newFileChannel(real(path), options, attributes),
+                options.contains(StandardOpenOption.DSYNC),
+                operation -> changed(operation, path));
     }
 
     @Override
