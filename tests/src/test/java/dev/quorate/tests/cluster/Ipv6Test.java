@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.cluster;
 
+import static dev.quorate.raft.spi.contract.TlsConnectionContract.assumeIpv6;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.Quorate;
@@ -26,6 +27,7 @@ class Ipv6Test {
     @ParameterizedTest
     @CsvSource({"http, http", "http, https", "grpc, https"})
     void replicatesAWrite(String transport, String peerScheme) {
+        assumeIpv6();
         String cluster = "m1=" + freeUrl(peerScheme) + ",m2=" + freeUrl(peerScheme);
         Map<String, String> settings = Map.of(
                 "peer-transport",

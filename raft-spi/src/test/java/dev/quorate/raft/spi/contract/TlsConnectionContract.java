@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,8 +87,18 @@ public abstract class TlsConnectionContract extends ConnectionContract {
                 .toCompletableFuture();
     }
 
+    /** Skips the calling test unless it can listen on {@code ::1}. Some containers and hosts turn IPv6 off. */
+    public static void assumeIpv6() {
+        try {
+            new ServerSocket(0, 1, InetAddress.getByName("::1")).close();
+        } catch (IOException e) {
+            Assumptions.abort("needs IPv6, but cannot listen on ::1: " + e);
+        }
+    }
+
     @Test
     void answersAtAnIpv6Address() throws IOException {
+        assumeIpv6();
         for (String scheme : List.of("http", "https")) {
             String url = scheme + "://[::1]:" + FreePort.next();
             PeerTransport member = start(url, tls()).transport();

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http.peer;
 
+import static dev.quorate.raft.spi.contract.TlsConnectionContract.assumeIpv6;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.raft.spi.PeerSockets;
@@ -85,6 +86,7 @@ class PeerNetworkTest {
 
     @Test
     void connectsToANameThatHasOnlyAnIpv6Address() throws Exception {
+        assumeIpv6();
         InetAddress[] addresses = InetAddress.getAllByName("::1");
         PeerNetwork network = new PeerNetwork(
                 null, TimeUnit.SECONDS.toNanos(20), PeerSockets.DEFAULTS, failure -> {}, host -> addresses);
