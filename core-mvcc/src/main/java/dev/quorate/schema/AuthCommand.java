@@ -160,6 +160,11 @@ public sealed interface AuthCommand extends Command<ResponseHeader> {
      * @param hashedPassword the bcrypt hash in Base64
      */
     record UserChangePassword(Bytes name, Bytes password, Bytes hashedPassword) implements AuthCommand {
+        /** Returns whether the Base64 has a line break, which etcd skips and every release of Quorate refuses. */
+        public boolean hasLineBreak() {
+            return hashedPassword.toUtf8().chars().anyMatch(c -> c == '\r' || c == '\n');
+        }
+
         @Override
         public CommandKind kind() {
             return CommandKind.AUTH_USER_CHANGE_PASSWORD;

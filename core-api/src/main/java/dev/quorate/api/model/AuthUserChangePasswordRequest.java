@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
  * Request to change the password of a user.
  *
  * @param password plain password, at most 72 bytes
- * @param hashedPassword bcrypt hash in Base64; used only if {@code password} is empty
+ * @param hashedPassword bcrypt hash in Base64, whose line breaks are ignored; used only if {@code password} is empty
  */
 @API(status = API.Status.EXPERIMENTAL)
 public record AuthUserChangePasswordRequest(String name, String password, String hashedPassword) {

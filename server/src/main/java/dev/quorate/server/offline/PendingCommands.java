@@ -35,9 +35,11 @@ final class PendingCommands {
                 (command instanceof AuthCommand.UserAdd add && !add.password().isEmpty())
                         || (command instanceof AuthCommand.UserChangePassword change
                                 && !change.password().isEmpty());
-        if (plainPassword || command instanceof Command.Unknown) {
+        boolean lineBreak = command instanceof AuthCommand.UserChangePassword change && change.hasLineBreak();
+        if (plainPassword || lineBreak || command instanceof Command.Unknown) {
+            String other = lineBreak ? "a password hash with a line break" : "an unknown command";
             throw new IllegalArgumentException("entry " + entry.index() + " of the log ("
-                    + (plainPassword ? "a password without a hash" : "an unknown command")
+                    + (plainPassword ? "a password without a hash" : other)
                     + ") is not in the v3 store yet, and only etcd can apply it: start etcd, write any key with"
                     + " \"etcdctl put\", and stop etcd");
         }

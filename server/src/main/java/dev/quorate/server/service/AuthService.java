@@ -167,7 +167,9 @@ public final class AuthService implements Auth {
     public CompletableFuture<AuthResponse> userChangePassword(AuthUserChangePasswordRequest request) {
         Bytes name = Bytes.utf8(request.name());
         if (request.password().isEmpty()) {
-            return change(new AuthCommand.UserChangePassword(name, Bytes.EMPTY, Bytes.utf8(request.hashedPassword())));
+            // etcd skips line breaks when it applies the entry, whereas Quorate's members refuse them.
+            String base64 = request.hashedPassword().replace("\r", "").replace("\n", "");
+            return change(new AuthCommand.UserChangePassword(name, Bytes.EMPTY, Bytes.utf8(base64)));
         }
         return hash(name, request.password())
                 .thenCompose(hash -> change(new AuthCommand.UserChangePassword(name, Bytes.EMPTY, hash)));

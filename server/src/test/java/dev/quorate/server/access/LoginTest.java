@@ -23,6 +23,7 @@ import dev.quorate.auth.Identity;
 import dev.quorate.auth.SimpleTokens;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.TestMember;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -116,6 +117,17 @@ class LoginTest {
         fails(read(with(token)), EtcdError.INVALID_AUTH_TOKEN);
         fails(with("").auth().authenticate("ann", "secret"), EtcdError.AUTH_FAILED);
         logIn("ann", "new");
+    }
+
+    @Test
+    void takesAHashWithLineBreaksInItsBase64() {
+        get(all.auth().enable());
+        for (String base64 : List.of("cHc=\n", "cH\r\nc=\r\n", "\ncHc=")) {
+            long before = get(all.auth().status()).authRevision();
+            get(all.auth().userChangePassword(new AuthUserChangePasswordRequest("ann", "", base64)));
+            assertThat(get(all.auth().status()).authRevision()).isEqualTo(before + 1);
+        }
+        fails(with("").auth().authenticate("ann", "secret"), EtcdError.AUTH_FAILED);
     }
 
     @Test

@@ -43,7 +43,7 @@ final class BcryptHasher implements PasswordHasher {
     @Override
     public boolean matches(Bytes password, Bytes hash) {
         Matcher parts = HASH.matcher(hash.toUtf8());
-        if (!parts.matches()) {
+        if (!parts.lookingAt()) { // Go ignores what follows a hash
             return false; // clients can store any bytes as a hash
         }
         String canonical = "$2a$" + parts.group(1).replace('+', '0') + "$" + clearUnusedBits(parts.group(2))

@@ -28,6 +28,18 @@ class BcryptHasherTest {
     }
 
     @Test
+    void ignoresWhatFollowsAHash() {
+        String hash = hasher.hash(Bytes.utf8("secret"), COST).toUtf8();
+        for (String end : new String[] {"\n", "\r\n", " ", "more"}) {
+            Bytes stored = Bytes.utf8(hash + end);
+            assertThat(hasher.matches(Bytes.utf8("secret"), stored)).as(end).isTrue();
+            assertThat(hasher.matches(Bytes.utf8("other"), stored)).as(end).isFalse();
+        }
+        assertThat(hasher.matches(Bytes.utf8("secret"), Bytes.utf8("\n" + hash)))
+                .isFalse();
+    }
+
+    @Test
     void ignoresTheVersionLetterAndUnusedBits() {
         char[] hash = hasher.hash(Bytes.utf8("secret"), COST).toUtf8().toCharArray();
         hash[28]++; // the last digit of the salt

@@ -13,8 +13,10 @@ import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.TestPrograms;
 import dev.quorate.tests.harness.Transports;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -75,6 +77,37 @@ class AuthReplicationIT {
             run(etcd, "user", "delete", "late");
             cluster.member(1).restart();
             assertSame(cluster);
+        }
+    }
+
+    @Test
+    void membersAcceptAHashWithLineBreaksOrReportIt() throws IOException, InterruptedException {
+        assumeTrue(Transports.isSupportedByRealEtcd(), "real etcd does not support the selected peer transport");
+        String hashOfAllmine = "$2a$10$XajjQvNhvvRt5GSeFk1xFeyqRrsxkhBkUiQeg0dt.wU1qD4aFDcga\n";
+        String wrapped = Base64.getMimeEncoder().encodeToString(hashOfAllmine.getBytes(StandardCharsets.UTF_8));
+        List<Path> programs = List.of(TestPrograms.etcdProgramOrSkip("etcd"), TestPrograms.quorate());
+        try (ClusterProcess cluster = ClusterProcess.onLoopback(work, programs, "--bcrypt-cost=4");
+                TokenClient etcd = new TokenClient(cluster.member(0));
+                TokenClient quorate = new TokenClient(cluster.member(1))) {
+            Member ours = cluster.member(1);
+            run(ours, "user", "add", "root:secret");
+            run(ours, "user", "grant-role", "root", "root");
+            run(ours, "user", "add", "ann:secret");
+            quorate.setHash("root", wrapped);
+            etcd.setHash("ann", wrapped);
+            run(ours, "auth", "enable");
+
+            assertThat(List.of(etcd.logIn("root", "allmine"), quorate.logIn("root", "allmine")))
+                    .doesNotContain("");
+            assertThat(etcd.logIn("ann", "allmine")).isNotEmpty();
+            assertThat(quorate.logIn("ann", "secret")).isNotEmpty(); // as in earlier releases, whose logs are replayed
+            ours.process().awaitLine("hash with a line break");
+            assertThat(ours.process().log())
+                    .filteredOn(line -> line.contains("hash with a line break"))
+                    .singleElement()
+                    .asString()
+                    .contains("error", "ann", "set the password again")
+                    .doesNotContain(wrapped.substring(0, 20));
         }
     }
 

@@ -5,6 +5,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.quorate.tests.harness.Member;
 import dev.quorate.tests.harness.Rpc;
+import dev.quorate.wire.etcdserverpb.AuthUserChangePasswordRequest;
+import dev.quorate.wire.etcdserverpb.AuthUserChangePasswordResponse;
 import dev.quorate.wire.etcdserverpb.AuthenticateRequest;
 import dev.quorate.wire.etcdserverpb.AuthenticateResponse;
 import dev.quorate.wire.etcdserverpb.RangeRequest;
@@ -54,6 +56,15 @@ final class TokenClient implements AutoCloseable {
                 .build();
         return call("Auth/Authenticate", request, AuthenticateResponse.getDefaultInstance(), "")
                 .getToken();
+    }
+
+    /** Sets a password by its hash in Base64, while authentication is disabled. */
+    void setHash(String user, String base64) {
+        AuthUserChangePasswordRequest request = AuthUserChangePasswordRequest.newBuilder()
+                .setName(user)
+                .setHashedPassword(base64)
+                .build();
+        call("Auth/UserChangePassword", request, AuthUserChangePasswordResponse.getDefaultInstance(), "");
     }
 
     /**

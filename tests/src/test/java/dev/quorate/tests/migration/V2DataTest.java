@@ -198,6 +198,15 @@ class V2DataTest {
     }
 
     @Test
+    void refusesAPasswordHashThatOnlyEtcdCanDecode() throws IOException {
+        Bytes change =
+                EtcdFiles.v3(new AuthCommand.UserChangePassword(Bytes.utf8("u"), Bytes.EMPTY, Bytes.utf8("cHc=\n")));
+        EtcdFiles.single().write(data(), 0, HISTORY, Progress.inLog(HISTORY), change);
+
+        assertThat(lines.run(MIGRATE, data())).startsWith("1 ").contains("line break", "only etcd can apply it");
+    }
+
+    @Test
     void refusesAStoreThatIsOlderThanTheLog() throws IOException {
         EtcdFiles.single().write(data(), 0, HISTORY, new Progress(2, 1, 2, Integer.MAX_VALUE));
 
