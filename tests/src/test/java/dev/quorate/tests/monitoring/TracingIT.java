@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.monitoring;
 
+import static dev.quorate.raft.spi.contract.TlsConnectionContract.assumeIpv6;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -339,6 +340,7 @@ class TracingIT {
 
     @Test
     void servesWithoutItsCollectorAndReportsThatOnce() throws IOException, InterruptedException {
+        assumeIpv6();
         int port = Ports.next();
         Path hosts = Files.writeString(
                 work.resolve("hosts"), "127.0.0.1 localhost\n::1 my_collector\n127.0.0.1 my_collector\n");
