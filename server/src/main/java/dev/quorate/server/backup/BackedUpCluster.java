@@ -27,6 +27,9 @@ interface BackedUpCluster extends TimelineExchange.Cluster {
     /** Returns the index of the last snapshot that has replaced this member's data; 0 for none. Does not block. */
     long snapshotIndex();
 
+    /** Returns the number of removed members. Does not block. */
+    int removals();
+
     boolean hasCorruptAlarm();
 
     /** Returns whether the data of this member is known to be wrong. */

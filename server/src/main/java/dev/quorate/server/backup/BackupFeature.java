@@ -164,6 +164,11 @@ public final class BackupFeature implements MemberFeature {
         }
 
         @Override
+        public int removals() {
+            return member.membership().removed().size();
+        }
+
+        @Override
         public boolean hasCorruptAlarm() {
             return member.state().alarms().isActive(AlarmType.CORRUPT);
         }

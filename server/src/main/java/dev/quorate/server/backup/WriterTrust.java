@@ -2,6 +2,7 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.server.backup.BackupCatalog.Entry;
+import dev.quorate.server.backup.state.BackupContent;
 import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import dev.quorate.server.timeline.TimelineStatus;
@@ -16,14 +17,13 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the latest full backup may have data that the cluster has since discarded. An operator can replace a
  * wrong member without a verdict, so every replacement counts. Thread-safe, and does not block.
  *
- * <p>A new backup of the leader ends every doubt: it has the highest serial, the leader's current data, and the lifted
- * verdicts in its record. So restarts and leader changes repeat no backup, even if the index does not advance.
+ * <p>A new backup of the leader ends every doubt: it has the highest serial, the leader's current data, and the removed
+ * members and lifted verdicts in its record. So restarts and leader changes neither miss nor repeat a backup, even if
+ * the index does not advance.
  */
 final class WriterTrust {
     private final BackedUpCluster cluster;
     private final TimelineExchange exchange;
-    private List<Long> lastPeers = List.of();
-    private @Nullable Timeline atRemoval; // as it was when a member last left
     private @Nullable Timeline timeline; // null until this member has read the location as the leader
     private Base own = Base.NONE; // in this member's location, where its log archive continues it
     private Set<Long> lifts = Set.of(); // in the record of that backup
@@ -41,10 +41,11 @@ final class WriterTrust {
             return Base.NONE;
         }
         long writer = Objects.requireNonNull(backup.origin()).writer().member();
-        Set<Long> writers = writer == 0 ? backup.latest().content().currentIds() : Set.of(writer);
+        BackupContent content = Objects.requireNonNull(backup.known()).content();
+        Set<Long> writers = writer == 0 ? content.currentIds() : Set.of(writer);
         boolean replaced =
                 cluster.snapshotIndex() > backup.index() || (writer != 0 && backup.serial() < exchange.firstSerial());
-        return new Base(backup.serial(), writers, replaced && writers.contains(cluster.memberId()));
+        return new Base(backup.serial(), writers, replaced && writers.contains(cluster.memberId()), content.removals());
     }
 
     /**
@@ -75,15 +76,6 @@ final class WriterTrust {
         return other.serial() > one.serial() || (other.serial() == one.serial() && other.replaced()) ? other : one;
     }
 
-    /** Notices a removal. Followers do so too, since they may lead before the next backup. */
-    synchronized void noteMembers() {
-        List<Long> peers = cluster.otherMembers();
-        if (!peers.containsAll(lastPeers) && exchange.held() instanceof Timeline held) {
-            atRemoval = held;
-        }
-        lastPeers = peers;
-    }
-
     synchronized void follow() {
         timeline = null;
     }
@@ -96,11 +88,8 @@ final class WriterTrust {
             return "the writer of the latest full backup has left the cluster";
         } else if (own.replaced() || latest.replaced()) {
             return "the writer of the latest full backup has had its data replaced";
-        }
-        if (atRemoval != null
-                && atRemoval.is(timeline.id())
-                && latest.serial() < Math.min(atRemoval.serial(), timeline.serial())) {
-            return "a member that has left the cluster may have written the latest full backup";
+        } else if (timeline.serial() > 0 && latest.removals() < cluster.removals()) {
+            return "a member has left the cluster since the latest full backup"; // it may have archived wrong revisions
         }
         return lifts.containsAll(cluster.lifts()) ? "" : "a verdict was lifted after the latest full backup";
     }

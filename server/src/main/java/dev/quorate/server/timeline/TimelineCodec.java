@@ -108,7 +108,7 @@ final class TimelineCodec {
                 .varint(7, status.base().serial())
                 .bool(8, status.base().replaced());
         status.base().writers().stream().sorted().forEach(id -> out.varintAlways(9, id));
-        return out.toBytes();
+        return out.varint(10, status.base().removals()).toBytes();
     }
 
     static TimelineStatus decodeStatus(Bytes message) {
@@ -118,6 +118,7 @@ final class TimelineCodec {
         long millis = 0;
         long serial = 0;
         boolean replaced = false;
+        int removals = 0;
         Set<Long> writers = new HashSet<>();
         TimelineState held = Ancestry.NONE;
         Fields visible = decodeFields(Bytes.EMPTY);
@@ -132,6 +133,7 @@ final class TimelineCodec {
                 case 7 -> serial = in.varint();
                 case 8 -> replaced = in.bool();
                 case 9 -> writers.add(in.varint());
+                case 10 -> removals = (int) in.varint();
                 default -> in.skip();
             }
         }
@@ -143,6 +145,6 @@ final class TimelineCodec {
                 visible.ancestry.seen(),
                 index,
                 millis,
-                new TimelineStatus.Base(serial, writers, replaced));
+                new TimelineStatus.Base(serial, writers, replaced, removals));
     }
 }

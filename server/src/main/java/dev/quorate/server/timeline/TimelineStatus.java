@@ -32,10 +32,11 @@ public record TimelineStatus(
      *
      * @param writers its writer, or all members of that time if its record names none
      * @param replaced whether the responding member is among them, and no longer has the data of that time
+     * @param removals the number of members that were removed before it
      */
     @API(status = API.Status.INTERNAL)
-    public record Base(long serial, Set<Long> writers, boolean replaced) {
-        public static final Base NONE = new Base(0, Set.of(), false);
+    public record Base(long serial, Set<Long> writers, boolean replaced, int removals) {
+        public static final Base NONE = new Base(0, Set.of(), false, 0);
     }
 
     /** Returns the status of a member that has no location, or cannot read it. */

@@ -14,6 +14,7 @@ import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.LogSource;
+import dev.quorate.server.backup.state.BackupContent;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.config.BackupConfig;
 import dev.quorate.server.digest.Verdict;
@@ -172,6 +173,11 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
     @Override
     public long snapshotIndex() {
         return cluster.snapshots.getOrDefault(id, 0L);
+    }
+
+    @Override
+    public int removals() {
+        return BackupContent.of(state().rows()).removals();
     }
 
     @Override

@@ -75,6 +75,7 @@ class BackupScheduleTest {
     private long applied;
     private Executor worker = Runnable::run;
     private List<Long> others = List.of(2L, 3L);
+    private List<Long> removed = List.of();
     private final List<Long> called = new ArrayList<>();
     private Runnable duringWrite = () -> {};
     private List<Verdict> verdicts = List.of();
@@ -114,6 +115,11 @@ class BackupScheduleTest {
         @Override
         public long snapshotIndex() {
             return 0;
+        }
+
+        @Override
+        public int removals() {
+            return removed.size();
         }
 
         @Override
@@ -695,6 +701,43 @@ class BackupScheduleTest {
         alarm = false;
         pass(Duration.ofSeconds(10));
         assertThat(schedule().problems()).isEmpty();
+    }
+
+    @Test
+    void writesOneBackupAfterEachRemovalOfAMemberThatHasWrittenNone() {
+        leader = true;
+        pass(Duration.ofSeconds(10));
+        String first = files().get(0);
+        setRemoved(3L);
+        assertThat(schedule().problems().toString()).contains("backup.untrusted", "a member has left");
+        pass(Duration.ofMinutes(1));
+        assertThat(count("success")).isEqualTo(2);
+
+        setRemoved(3L, 4L); // it has joined after the latest backup
+        pass(Duration.ofMinutes(1));
+        pass(Duration.ofMinutes(10));
+        assertThat(count("success")).isEqualTo(3);
+        assertThat(schedule().problems()).isEmpty();
+        assertThat(files()).as("extra backups do not shorten the past").contains(first);
+    }
+
+    @Test
+    void aLeaderThatHasStartedAfterARemovalWritesTheBackupOnce() {
+        leader = true;
+        pass(Duration.ofSeconds(10));
+        setRemoved(3L);
+        for (int start = 0; start < 2; start++) {
+            create();
+            pass(Duration.ofMinutes(1));
+            pass(Duration.ofMinutes(1));
+            assertThat(count("success")).isEqualTo(2);
+        }
+    }
+
+    private void setRemoved(Long... ids) {
+        others = List.of(2L);
+        removed = List.of(ids);
+        rows = TextSnapshots.rows(List.of(1L, 2L), removed, 5, false, false);
     }
 
     @Test

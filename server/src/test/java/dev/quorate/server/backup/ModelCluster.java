@@ -163,6 +163,11 @@ final class ModelCluster {
         }
 
         @Override
+        public int removals() {
+            return (int) removed.stream().distinct().count();
+        }
+
+        @Override
         public boolean hasCorruptAlarm() {
             return false;
         }

@@ -180,6 +180,11 @@ public final class SimulatedBackups implements Clock {
         }
 
         @Override
+        public int removals() {
+            return member.membership().removed().size();
+        }
+
+        @Override
         public boolean hasCorruptAlarm() {
             return member.state().alarms().isActive(AlarmType.CORRUPT);
         }

@@ -90,7 +90,7 @@ class ServerProtoTest {
     void describesTheStatusOfATimeline() throws Exception {
         DynamicMessage message = parse(
                 "Status",
-                "base_serial: 16 base_replaced: true base_writers: 17 base_writers: 18 "
+                "base_serial: 16 base_replaced: true base_writers: 17 base_writers: 18 base_removals: 19 "
                         + "restorable_index: 14 restorable_millis: 15 last_millis: 9 writing: true timeline { "
                         + TIMELINE + " } visible { millis: 10 serial: 11 seen { timeline: 3 term: 12 index: 13 } }");
         TimelineStatus status = TimelineStatus.decode(bytesOf(message));
@@ -103,7 +103,7 @@ class ServerProtoTest {
                         new SeenBackups(Map.of(DECODED.id(), new Position(12, 13)), 10),
                         14,
                         15,
-                        new TimelineStatus.Base(16, Set.of(17L, 18L), true)));
+                        new TimelineStatus.Base(16, Set.of(17L, 18L), true, 19)));
         assertEncodes(message, status.encode());
     }
 

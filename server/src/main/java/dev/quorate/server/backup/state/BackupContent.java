@@ -79,6 +79,11 @@ public record BackupContent(
         return new BackupContent(revision[0], new Position(applied[0], applied[1]), corrupt[0], ids, current, checksum);
     }
 
+    /** Returns the number of removed members. Within a timeline, it never falls. */
+    public int removals() {
+        return memberIds.size() - currentIds.size();
+    }
+
     public BackupContent withChecksum(Bytes value) {
         return new BackupContent(revision, position, corrupt, memberIds, currentIds, value);
     }
