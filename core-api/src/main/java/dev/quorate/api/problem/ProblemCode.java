@@ -32,10 +32,13 @@ public enum ProblemCode {
     LAG_SNAPSHOT("wait, and restart neither member; if it is too slow, check their disks and the network"),
     STALL_WORKERS("check its disk, its CPU and its log"),
     STALL_PAUSES("give the member more CPU, and check for swapping and long garbage collections"),
-    HASHES_MINORITY("delete nothing; \"quoratectl doctor\" checks whether that member can be replaced"),
+    HASHES_MINORITY("delete nothing. Save that member's keys with \"quoratectl export\", and compare them with another"
+            + " member's. \"quoratectl doctor\" checks whether it can then be replaced"),
     HASHES_DIFFER("delete nothing; \"quoratectl doctor\" compares all members"),
-    HASHES_NO_SOURCE("start the members that are down, and delete nothing: a good member that has caught up takes over."
-            + " If each good member needs a snapshot, stop the outvoted one and recover from a good one"),
+    HASHES_NO_SOURCE("delete nothing, start the members that are down, and follow \"quoratectl doctor\". If the quorum"
+            + " needs the waiting member, save both sides: stop all members, and copy their data directories. Compare"
+            + " the copies, and then recover from the side that you keep, or restore a backup"
+            + " (docs/operators/troubleshooting.md#a-follower-waits-for-a-snapshot)"),
     ALARMS_NOSPACE("\"quoratectl doctor\" names the step that is missing"),
     ALARMS_CORRUPT("delete nothing, since the alarm may name a healthy member; \"quoratectl doctor\" compares them"),
     QUOTA_KEYS("`quoratectl du` shows what takes the space. Raise --quota-backend-bytes on all members, or save a"

@@ -7,6 +7,7 @@ import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.log.Logs;
 import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.replication.Replication;
@@ -82,7 +83,7 @@ final class MemberMetrics {
 
     private void logAlarm(AlarmMember alarm) {
         String remedy = alarm.alarm() != AlarmType.NOSPACE
-                ? "keep the data directory, replace the member, then disarm the alarm"
+                ? ProblemCode.ALARMS_CORRUPT.remedy()
                 : settings.reclaimsSpace()
                         ? "save a snapshot and delete keys, unless the automatic compaction frees enough"
                         : "save a snapshot, compact and defragment, then disarm the alarm";
