@@ -3,9 +3,15 @@ package dev.quorate.api.testing;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
 
 /**
  * The changes and syncs that real code makes in a directory, in their order. Killing a process keeps the page cache,
@@ -19,7 +25,9 @@ import java.util.List;
  * <p>The operations are those of {@link ObservedFiles}, without {@code open} and without the deletion of absent files.
  * Paths are relative to the directory. An operation that is repeated at once is listed once.
  */
-public final class FileTrace {
+public final class FileTrace implements ObservedFiles.Observer {
+    private static final Map<String, String> RECORDED = Map.of("jdk.FileWrite", "write", "jdk.FileForce", "sync");
+
     private final Path folder;
     private final List<String> operations = new ArrayList<>();
 
@@ -39,9 +47,37 @@ public final class FileTrace {
         return trace.take();
     }
 
+    /**
+     * Like {@link #of}, for code that makes its paths from text. The flight recorder sees only writes and the syncs of
+     * a {@link java.nio.channels.FileChannel}, under the name with which the file was opened.
+     */
+    public static List<String> ofFlightRecorder(Path folder, Work work) throws IOException {
+        Path dump = Files.createTempFile("trace", ".jfr");
+        try (Recording recording = new Recording()) {
+            RECORDED.keySet().forEach(name -> recording.enable(name).withoutThreshold());
+            recording.start();
+            work.run(folder);
+            recording.stop();
+            recording.dump(dump);
+            FileTrace trace = new FileTrace(folder);
+            List<RecordedEvent> events = new ArrayList<>(RecordingFile.readAllEvents(dump));
+            events.sort(Comparator.comparing(RecordedEvent::getEndTime));
+            for (RecordedEvent event : events) {
+                String operation = RECORDED.get(event.getEventType().getName());
+                String path = operation == null ? null : event.getString("path");
+                if (operation != null && path != null && Path.of(path).startsWith(folder)) {
+                    trace.before(operation, List.of(Path.of(path)));
+                }
+            }
+            return trace.take();
+        } finally {
+            Files.delete(dump);
+        }
+    }
+
     /** Returns the directory as a path that is traced, like all paths that are derived from it. */
     public Path root() {
-        return ObservedFiles.of(folder, this::add);
+        return ObservedFiles.of(folder, this);
     }
 
     /** Returns the operations since the last call. */
@@ -51,7 +87,8 @@ public final class FileTrace {
         return taken;
     }
 
-    private synchronized void add(String operation, List<Path> paths) {
+    @Override
+    public synchronized void before(String operation, List<Path> paths) {
         if (operation.equals("open")
                 || (operation.equals("delete") && !paths.get(0).toFile().exists())) {
             return;

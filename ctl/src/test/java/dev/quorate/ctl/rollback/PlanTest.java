@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.testing.FileTrace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,5 +37,25 @@ class PlanTest {
         assertThat(changes).hasSize(1);
         assertThat(changes.get(0).before()).isEqualTo(new KeyValue(key, 54, 54, 1, Bytes.utf8("new"), 0));
         assertThat(changes.get(0).after().value().length()).isEqualTo(20);
+    }
+
+    @Test
+    void syncsANewPlanAndItsName(@TempDir Path work) throws IOException {
+        Plan.Header header = new Plan.Header(1, KeyRange.prefix(Bytes.utf8("/app")), 2, Bytes.EMPTY);
+
+        assertThat(FileTrace.of(work, root -> Plan.write(root.resolve("plan"), header, sink -> {})))
+                .containsExactly("write plan", "sync plan", "sync .");
+    }
+
+    @Test
+    void syncsTheFormatNumberAndEachRecordOfTheJournal(@TempDir Path work) throws IOException {
+        Files.write(work.resolve("plan"), Base64.getDecoder().decode(VERSION_1));
+        FileTrace trace = new FileTrace(work);
+        try (Plan plan = Plan.open(trace.root().resolve("plan"), true)) {
+            plan.upgrade();
+            assertThat(trace.take()).containsExactly("write plan", "sync plan");
+            plan.journal.rollback.recordFinished(false);
+            assertThat(trace.take()).containsExactly("write plan", "sync plan");
+        }
     }
 }

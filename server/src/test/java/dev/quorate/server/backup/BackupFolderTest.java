@@ -4,6 +4,7 @@ package dev.quorate.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.api.testing.FileTrace;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.server.backup.store.BackupFolder;
 import dev.quorate.server.backup.store.BackupName;
@@ -12,6 +13,7 @@ import dev.quorate.server.backup.store.BackupStore.FullException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,5 +50,15 @@ class BackupFolderTest extends BackupStoreContract {
         assertThatThrownBy(() -> store.put(BackupName.from(0), out -> out.write(new byte[8 << 20])))
                 .isInstanceOf(FullException.class);
         assertThat(work.resolve("backups")).isEmptyDirectory();
+    }
+
+    @Test
+    void syncsABackupBeforeItGetsItsName() throws IOException {
+        FileTrace trace = new FileTrace(work);
+        String name = put(new BackupFolder(trace.root(), new TextSnapshots(), 1, () -> 0), ROWS + "good");
+
+        assertThat(trace.take())
+                .map(operation -> operation.replaceAll(Pattern.quote(name) + "\\S+", "part"))
+                .endsWith("write part", "sync part", "move part " + name, "sync .");
     }
 }

@@ -3,7 +3,10 @@ package dev.quorate.server.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.testing.FileTrace;
+import dev.quorate.api.testing.ObservedFiles;
 import java.io.IOException;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,5 +69,55 @@ class ConvertedStoreTest {
         assertThat(member.resolve("snap/db")).hasContent("new");
         assertThat(member.resolve("converted-bbolt")).doesNotExist();
         assertThat(DataDir.storedEngine(data)).contains("bbolt");
+    }
+
+    @Test
+    void syncsEachStepOfAConversionBeforeTheNextOne() throws IOException {
+        file("store-h2/data", "old");
+
+        assertThat(FileTrace.of(member, root -> ConvertedStore.create(root, "rocksdb")))
+                .containsExactly("sync .", "mkdir store-rocksdb", "sync .");
+        assertThat(FileTrace.of(member, root -> ConvertedStore.commit(root, "h2", "rocksdb")))
+                .containsExactly("sync store-rocksdb", "move discard-rocksdb discard-h2", "sync .");
+        assertThat(FileTrace.of(member, ConvertedStore::cleanUp))
+                .containsExactly(
+                        "sync .",
+                        "delete store-h2/data",
+                        "sync store-h2",
+                        "delete store-h2",
+                        "sync .",
+                        "delete discard-h2",
+                        "sync .");
+    }
+
+    @Test
+    void syncsTheDeletionOfAFileOfEtcd() throws IOException {
+        file("snap/db", "old");
+
+        assertThat(FileTrace.of(member, root -> StoreFolders.delete(root, "bbolt")))
+                .containsExactly("delete snap/db", "sync snap");
+    }
+
+    @Test
+    void syncsACopyOnAnotherFileSystemBeforeItDeletesTheOriginal() throws IOException {
+        file("converted-bbolt/db", "new");
+        FileTrace trace = new FileTrace(member);
+        ConvertedStore.install(ObservedFiles.of(member, (operation, paths) -> {
+            if (operation.equals("move") && paths.get(0).endsWith("converted-bbolt/db")) {
+                throw new AtomicMoveNotSupportedException(null, null, "Invalid cross-device link");
+            }
+            trace.before(operation, paths);
+        }));
+
+        assertThat(trace.take())
+                .endsWith(
+                        "copy converted-bbolt/db snap/converting.tmp/db",
+                        "sync snap/converting.tmp/db",
+                        "move snap/converting.tmp/db snap/db",
+                        "sync snap",
+                        "sync snap/converting.tmp",
+                        "delete converted-bbolt/db",
+                        "delete converted-bbolt",
+                        "sync .");
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.server.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.testing.FileTrace;
 import dev.quorate.server.datadir.RecoverFiles.Response;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
@@ -60,5 +61,15 @@ class RecoverFilesTest {
 
         files.respond(Request.CHECK, State.DONE, "later");
         assertThat(files.response()).contains(new Response(State.DONE, List.of("later")));
+    }
+
+    /** A request that came back after a power failure would be carried out again. */
+    @Test
+    void deletesARequestDurablyBeforeTheResponse() throws IOException {
+        String request = "member/" + files.fileOf(Request.RECOVER).getFileName();
+
+        assertThat(FileTrace.of(data, root -> new RecoverFiles(root, () -> nowMillis)
+                        .respond(Request.RECOVER, State.WORKING, "text")))
+                .startsWith("delete " + request, "sync member");
     }
 }

@@ -11,9 +11,11 @@ import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.snapshot.SnapshotImage;
 import dev.quorate.api.storage.Bucket;
+import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.storage.memory.MapStorageEngine;
+import dev.quorate.api.testing.FileTrace;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
@@ -24,6 +26,8 @@ import dev.quorate.schema.Buckets;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -221,5 +225,37 @@ class RowTransferTest {
             assertThat(progress.problems().get(0).cause()).isEqualTo("sending: 110 MiB at 11 MiB/s");
         }
         assertThat(progress.problems()).isEmpty();
+    }
+
+    @Test
+    void syncsReceivedRowsBeforeTheirRenameAndKeepsThemUntilTheStoreIsDurable() throws IOException {
+        FileTrace trace = new FileTrace(folder);
+        ReceivedSnapshots received = receive(ReceivedSnapshots.in(trace.root(), new NoLayout()), stream(3), INDEX);
+
+        assertThat(trace.take())
+                .map(operation -> operation.replaceAll("tmp\\S+\\.rows", "rows"))
+                .containsExactly("write rows.part", "sync rows.part", "sync .", "move rows.part rows", "sync .");
+        InvocationHandler traced = (proxy, method, arguments) -> {
+            if (List.of("write", "flush").contains(method.getName())) {
+                trace.before(method.getName(), List.of());
+            }
+            return method.invoke(target, arguments);
+        };
+        Class<?>[] port = {StorageEngine.class};
+        received.recover((StorageEngine) Proxy.newProxyInstance(port[0].getClassLoader(), port, traced), mark(INDEX));
+        assertThat(trace.take()).map(RowTransferTest::kind).endsWith("write", "flush", "delete");
+    }
+
+    @Test
+    void syncsAReceivedFileOfEtcdBeforeItChecksIt() {
+        FileTrace trace = new FileTrace(folder);
+
+        assertThatThrownBy(() -> receive(ReceivedSnapshots.in(trace.root(), new NoLayout()), new byte[512], INDEX))
+                .hasMessageContaining("not a file of etcd");
+        assertThat(trace.take()).map(RowTransferTest::kind).containsExactly("write", "sync", "delete");
+    }
+
+    private static String kind(String operation) {
+        return operation.split(" ", -1)[0];
     }
 }

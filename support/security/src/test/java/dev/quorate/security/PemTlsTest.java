@@ -10,6 +10,7 @@ import dev.quorate.api.security.Tls;
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsProtocols;
 import dev.quorate.api.security.TlsSettings;
+import dev.quorate.api.testing.FileTrace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,5 +126,11 @@ class PemTlsTest {
         assertThatThrownBy(() -> tls.load(settings))
                 .isInstanceOf(IOException.class)
                 .hasMessage(message);
+    }
+
+    @Test
+    void syncsTheCertificateBeforeTheKeyAppears() throws IOException {
+        assertThat(FileTrace.of(folder, root -> tls.selfSigned(root, List.of("localhost"), 1, NOW)))
+                .containsSubsequence("write cert.pem", "sync cert.pem", "move key.pem.tmp key.pem", "sync .");
     }
 }
