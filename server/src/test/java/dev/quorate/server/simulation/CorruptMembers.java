@@ -10,6 +10,7 @@ import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.problem.Blame;
 import dev.quorate.api.problem.DataOrigin;
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.seed.Tally;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.simulation.Violation;
@@ -17,6 +18,7 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.schema.HashRecord;
 import dev.quorate.server.backup.SimulatedBackups;
 import dev.quorate.server.config.CorruptionConfig;
+import dev.quorate.server.digest.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +41,7 @@ final class CorruptMembers implements AutoCloseable {
     private static final int ROUND_MILLIS = 12_000; // covers one run of each detector, also with a slow clock
     private static final int BACKUP_MILLIS_MAX = 370_000; // the longest pause between extra backups, and a check
     private static final int LOG_ENTRIES = 400; // more than a leader keeps for a follower
+    private static final int INHERITED_MILLIS_MAX = 2 * ROUND_MILLIS;
 
     /** Only with {@code WRITES} does a write depend on the wrong value. */
     private enum Detector {
@@ -70,6 +73,10 @@ final class CorruptMembers implements AutoCloseable {
         MAJORITY_BLAMES,
         CHECKED_COPY_VOTES,
         NO_SOURCE,
+        COPY_BEFORE_DETECTION,
+        LAST_COPY_BEFORE_DETECTION,
+        SERVED_FROM_THE_LOG,
+        FOLLOWER_WAITS,
         EARLY_DISARM,
         ADVISED_REPLACEMENT,
         CHOSEN_SIDE,
@@ -86,6 +93,9 @@ final class CorruptMembers implements AutoCloseable {
     private final Map<ServerProcess, Runnable> schedules = new HashMap<>(); // iteration order must not matter
     private final Set<Long> wrong = new TreeSet<>(); // members whose value was wrong when they last ran
     private final Set<Long> everWrong = new TreeSet<>();
+    private final Set<Long> right = new TreeSet<>(); // members whose value was right when they last ran
+    private final Set<Long> knowing = new TreeSet<>(); // members that knew of a disagreement at the last tick
+    private final Map<Verdict, Long> inherited = new HashMap<>(); // when each was first seen, in nanoseconds
     private final Map<List<Long>, Long> installed = new HashMap<>(); // senders of snapshots, by member and index
     private final List<String> story = new ArrayList<>();
     private Bytes kept = WrongValue.RIGHT;
@@ -93,8 +103,8 @@ final class CorruptMembers implements AutoCloseable {
     private boolean widespread; // the same fault has struck all members but one
     private boolean deceived; // a wrong majority may blame a good member
     private boolean isolated; // each wrong member has saved a verdict on itself
-    private boolean overwritten; // without a verdict, a snapshot has replaced the last good copy
-    private boolean restarted; // between the detection and the remedy
+    private boolean overwritten; // the last good copy is gone
+    private boolean abandoned; // the operator or a deceived majority has decided against the last good copy
     private long checkedSnapshots; // the value of snapshots() when a hash check found all members equal
     private int ticks;
 
@@ -130,7 +140,7 @@ final class CorruptMembers implements AutoCloseable {
         ask(one -> one.services().kv().put(PutRequest.of(WrongValue.KEY, WrongValue.RIGHT)));
         operator.write(LOG_ENTRIES);
         if (world.dice(4) == 0) {
-            copyTo(world.anyOther(world.awaitLeader()).host());
+            copyTo(world.anyOther(awaitLeader()).host());
             provoke();
             provoke(); // this compaction covers all rows that the first check has seen
             checkedSnapshots = detector.checks.equals(CorruptionConfig.DEFAULTS) ? 0 : snapshots();
@@ -138,13 +148,14 @@ final class CorruptMembers implements AutoCloseable {
         }
         backingUp = world.dice(4) == 0;
         operator.pass(world.dice(ROUND_MILLIS));
-        ServerProcess leader = world.awaitLeader();
+        ServerProcess leader = awaitLeader();
         ServerProcess good = world.anyOther(leader);
         widespread = world.dice(6) == 0;
         deceived = widespread;
         for (ServerProcess victim : widespread ? world.others(good) : List.of(leader)) {
             note("corrupt", victim.memberId());
             WrongValue.plant(victim);
+            right.remove(victim.memberId());
         }
         backingUp = true;
         operator.pass(3_500);
@@ -154,7 +165,7 @@ final class CorruptMembers implements AutoCloseable {
     /** Lets snapshots copy or heal the value, also through a chain of members of which some leave. */
     private void spread(ServerMember good) {
         for (int steps = world.dice(2) * (1 + world.dice(size)); steps > 0; steps--) {
-            world.awaitLeader();
+            awaitLeader();
             ServerProcess target = world.anyOther(good.life());
             if (world.dice(3) == 0) {
                 replace(List.of(target.host()));
@@ -167,7 +178,7 @@ final class CorruptMembers implements AutoCloseable {
         }
         if (detector == Detector.COMPACTION && world.dice(3) > 0) { // its hashes omit the wrong row, and are equal
             world.revisions().compacts(2);
-            var unused = world.awaitLeader().services().kv().compact(new CompactionRequest(2, false));
+            var unused = awaitLeader().services().kv().compact(new CompactionRequest(2, false));
             operator.pass(ROUND_MILLIS);
         }
         if (world.dice(4) == 0) {
@@ -181,11 +192,12 @@ final class CorruptMembers implements AutoCloseable {
     }
 
     private void detect() {
-        ServerProcess leader = world.awaitLeader();
+        ServerProcess leader = awaitLeader();
         ServerMember away = world.anyOther(leader).host();
         if (tally.applies(Rule.MEMBER_DOWN, world.dice(3) == 0)) {
             note("stop", away.id());
             operator.stop(away);
+            operator.write(world.dice(2) * LOG_ENTRIES);
         }
         provoke();
         if (differ()) {
@@ -200,12 +212,12 @@ final class CorruptMembers implements AutoCloseable {
             checkBlame();
         }
         away.resume();
-        world.awaitLeader();
+        awaitLeader();
     }
 
     /** Sends the requests that trigger the detector. During an alarm, the members reject them. */
     private void provoke() {
-        ServerProcess leader = world.awaitLeader();
+        ServerProcess leader = awaitLeader();
         note("provoke", leader.memberId());
         for (int i = 0; i < 3; i++) {
             world.kv().put(leader, 0);
@@ -233,7 +245,7 @@ final class CorruptMembers implements AutoCloseable {
         if (tally.applies(Rule.NO_SOURCE, isolated)) {
             operator.await(
                     "an outvoted member hands over its leadership",
-                    () -> !wrong.contains(world.awaitLeader().memberId()));
+                    () -> !wrong.contains(awaitLeader().memberId()));
             for (ServerProcess one : having(WrongValue.WRONG)) {
                 CompletableFuture<?> snapshot = one.services().maintenance().snapshot();
                 operator.pass(100);
@@ -250,10 +262,7 @@ final class CorruptMembers implements AutoCloseable {
     private void delayRemedy() {
         for (int steps = world.dice(4); steps > 0; steps--) {
             switch (world.dice(4)) {
-                case 0 -> {
-                    restarted = true;
-                    restartSome();
-                }
+                case 0 -> restartSome();
                 case 1 -> moveLeader(any());
                 case 2 -> {
                     tally.countIf(Rule.EARLY_DISARM, isAlarmed());
@@ -261,8 +270,10 @@ final class CorruptMembers implements AutoCloseable {
                     provoke();
                 }
                 default -> {
-                    if (isolated) {
+                    if (isolated || knowing.contains(awaitLeader().memberId())) {
+                        long before = snapshots();
                         copyTo(any().host());
+                        tally.countIf(Rule.SERVED_FROM_THE_LOG, snapshots() == before);
                     }
                 }
             }
@@ -273,9 +284,9 @@ final class CorruptMembers implements AutoCloseable {
     private void remedy() {
         operator.pass(ROUND_MILLIS);
         if (having(kept).isEmpty() || (isolated && differ() && world.dice(4) == 0)) {
-            // A known limit: only a verdict stops a leader's snapshots, and a stop or restart can make one necessary.
             overwritten = having(kept).isEmpty();
-            require(deceived || differ() || restarted || tally.of(Rule.MEMBER_DOWN) > 0, "a good copy is left", wrong);
+            boolean excused = abandoned || tally.of(Rule.LAST_COPY_BEFORE_DETECTION) > 0;
+            require(!overwritten || excused, "a good copy is left", wrong);
             kept = WrongValue.WRONG;
             deceived = true;
             isolated = false;
@@ -317,10 +328,7 @@ final class CorruptMembers implements AutoCloseable {
         if (2 * discarded.size() < size) {
             replace(discarded);
         } else {
-            operator.await("the chosen side can lead", () -> {
-                moveLeader(having(kept).get(0));
-                return WrongValue.of(world.awaitLeader()).equals(kept);
-            });
+            leadWithKeptData();
             replace(discarded.subList(0, 1));
         }
     }
@@ -362,7 +370,7 @@ final class CorruptMembers implements AutoCloseable {
     }
 
     private Blame examine() {
-        world.awaitLeader();
+        awaitLeader();
         operator.pass(100);
         Map<Long, Blame.Hash> hashes = new TreeMap<>();
         Map<Long, DataOrigin> origins = new TreeMap<>();
@@ -375,7 +383,7 @@ final class CorruptMembers implements AutoCloseable {
     }
 
     private void disarm() {
-        note("disarm", world.awaitLeader().memberId());
+        note("disarm", awaitLeader().memberId());
         for (AlarmMember alarm : alarmsOf(any())) {
             ask(one -> one.services()
                     .maintenance()
@@ -389,6 +397,7 @@ final class CorruptMembers implements AutoCloseable {
             note("remove", one.id());
             operator.remove(one);
             wrong.remove(one.id());
+            right.remove(one.id());
         }
         for (int i = 0; i < old.size(); i++) {
             operator.add();
@@ -397,8 +406,44 @@ final class CorruptMembers implements AutoCloseable {
                             + Long.toHexString(world.members()
                                     .get(world.members().size() - 1)
                                     .id()) + " under",
-                    world.awaitLeader().memberId());
+                    awaitLeader().memberId());
         }
+    }
+
+    /** Waits until all members have caught up. Replaces those that are reported to wait for a snapshot. */
+    private ServerProcess awaitLeader() {
+        operator.await(
+                "each member catches up, or a problem says that it waits",
+                () -> world.agrees() || !waiting().isEmpty());
+        List<ServerMember> waiting = waiting();
+        if (!waiting.isEmpty()) {
+            tally.count(Rule.FOLLOWER_WAITS);
+            waiting.forEach(operator::stop);
+            abandoned |= having(kept).isEmpty();
+            if (!abandoned) {
+                leadWithKeptData();
+            }
+            replace(waiting);
+        }
+        return world.awaitLeader();
+    }
+
+    private List<ServerMember> waiting() {
+        return running().stream()
+                .filter(one -> running().stream()
+                        .anyMatch(leader -> leader.status().isLeader()
+                                && one.status().lastIndex() < leader.status().commitIndex()
+                                && ManualOperator.subjects(leader, ProblemCode.HASHES_NO_SOURCE)
+                                        .contains(one.memberId())))
+                .map(ServerProcess::host)
+                .toList();
+    }
+
+    private void leadWithKeptData() {
+        operator.await("the chosen side can lead", () -> {
+            moveLeader(having(kept).get(0));
+            return WrongValue.of(awaitLeader()).equals(kept);
+        });
     }
 
     private void copyTo(ServerMember member) {
@@ -407,7 +452,7 @@ final class CorruptMembers implements AutoCloseable {
         member.resume();
         note(
                 "copied to " + Long.toHexString(member.id()) + " under",
-                world.awaitLeader().memberId());
+                awaitLeader().memberId());
         operator.pass(100);
     }
 
@@ -418,17 +463,17 @@ final class CorruptMembers implements AutoCloseable {
                 one.host().crash(world);
             }
         }
-        world.awaitLeader();
+        awaitLeader();
     }
 
     private void moveLeader(ServerProcess target) {
-        var unused = world.awaitLeader().services().maintenance().moveLeader(target.memberId());
+        var unused = awaitLeader().services().maintenance().moveLeader(target.memberId());
         operator.pass(500);
     }
 
     private void ask(Function<ServerProcess, CompletableFuture<?>> request) {
         operator.await("the operator's request succeeds", () -> {
-            CompletableFuture<?> response = request.apply(world.awaitLeader());
+            CompletableFuture<?> response = request.apply(awaitLeader());
             operator.pass(100);
             return response.isDone() && !response.isCompletedExceptionally();
         });
@@ -437,6 +482,8 @@ final class CorruptMembers implements AutoCloseable {
     private void tick() {
         running().forEach(this::checkCopy);
         running().forEach(this::checkBlamed);
+        knowing.clear();
+        running().stream().filter(CorruptMembers::knowsOfDisagreement).forEach(one -> knowing.add(one.memberId()));
         isolated |= !deceived
                 && !wrong.isEmpty()
                 && wrong.stream().allMatch(id -> world.wrongWrite().recordOf(id).isOutvoted(id));
@@ -462,20 +509,53 @@ final class CorruptMembers implements AutoCloseable {
         if (WrongValue.of(one).equals(WrongValue.WRONG)) {
             require(!wrong.add(one.memberId()) || !isolated, "no good copy is overwritten after the verdict", one);
             everWrong.add(one.memberId());
+            if (right.remove(one.memberId())) {
+                checkOverwritten(one);
+            }
         } else {
             wrong.remove(one.memberId());
+            if (WrongValue.of(one).equals(WrongValue.RIGHT)) {
+                right.add(one.memberId());
+            }
         }
     }
 
+    /** Only a verdict on the receiver, or a lifted one on the sender, lets a snapshot settle a known disagreement. */
+    private void checkOverwritten(ServerProcess one) {
+        long sender = one.member().quarantine().origin().sender();
+        boolean decided = world.wrongWrite().recordOf(sender).isLifted(sender)
+                || (deceived
+                        && one.member().verdicts().stream().anyMatch(verdict -> verdict.member() == one.memberId()));
+        if (!decided) {
+            require(!knowing.contains(sender), "no good copy is overwritten after the detection", one);
+            tally.count(Rule.COPY_BEFORE_DETECTION);
+        }
+        tally.countIf(Rule.LAST_COPY_BEFORE_DETECTION, !decided && right.isEmpty());
+        abandoned |= decided && right.isEmpty();
+    }
+
+    private static boolean knowsOfDisagreement(ServerProcess one) {
+        return !alarmsOf(one).isEmpty()
+                || one.member().quarantine().problems().stream().anyMatch(ProblemCode.HASHES_DIFFER::is);
+    }
+
     private void checkBlamed(ServerProcess one) {
-        // A member may briefly inherit the ended verdict on its snapshot's sender, so such verdicts are not checked.
-        one.member().verdicts().stream()
-                .filter(verdict ->
-                        !everWrong.contains(installed.getOrDefault(List.of(verdict.member(), verdict.last()), 0L)))
-                .forEach(verdict -> requireWrong(verdict.member(), verdict));
+        for (Verdict verdict : one.member().verdicts()) {
+            if (!isBrieflyInherited(verdict)) {
+                requireWrong(verdict.member(), verdict);
+            }
+        }
         alarmsOf(one).stream()
                 .filter(alarm -> alarm.memberId() != 0)
                 .forEach(alarm -> requireWrong(alarm.memberId(), alarm));
+    }
+
+    /** A member can learn the verdict on its snapshot's sender before it learns that this verdict had ended. */
+    private boolean isBrieflyInherited(Verdict verdict) {
+        long sender = installed.getOrDefault(List.of(verdict.member(), verdict.last()), 0L);
+        long nanos = world.nanos() - inherited.computeIfAbsent(verdict, first -> world.nanos());
+        return everWrong.contains(sender)
+                && (!verdict.stands() || TimeUnit.NANOSECONDS.toMillis(nanos) <= INHERITED_MILLIS_MAX);
     }
 
     private void requireWrong(long blamed, Object accuser) {

@@ -720,7 +720,7 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         }
     }
 
-    private boolean agrees() {
+    boolean agrees() {
         long applied = -1;
         boolean led = false;
         for (ServerMember member : present()) {
