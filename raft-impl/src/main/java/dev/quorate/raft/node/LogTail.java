@@ -8,6 +8,7 @@ import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.Snapshot;
+import dev.quorate.raft.spi.SnapshotGuard;
 import dev.quorate.raft.spi.SnapshotMark;
 import java.util.List;
 import java.util.TreeMap;
@@ -30,6 +31,7 @@ final class LogTail implements LogStorage {
     private long snapshotIndex;
     private long applied;
     private @Nullable OldEntries disk;
+    private SnapshotGuard guard = SnapshotGuard.NONE;
 
     /**
      * Creates the tail with the entries that were read at the start. If entries after the snapshot are missing, the
@@ -221,13 +223,17 @@ final class LogTail implements LogStorage {
         return from < firstIndex() ? null : entries.slice(from, endExclusive, bytesMax);
     }
 
-    void serveDroppedEntriesFrom(OldEntries source) {
+    void serveDroppedEntriesFrom(@Nullable OldEntries source, SnapshotGuard guard) {
+        this.guard = guard;
         disk = source;
     }
 
     @Override
     public @Nullable List<Entry> droppedEntries(long memberId, long from) {
-        return disk == null ? null : disk.entries(memberId, from);
+        if (disk != null) {
+            return disk.entries(memberId, from);
+        }
+        return guard.requestSnapshot(memberId, from == 1) ? null : List.of();
     }
 
     @Override

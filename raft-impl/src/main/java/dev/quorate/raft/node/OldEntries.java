@@ -9,7 +9,6 @@ import dev.quorate.raft.spi.LogReader;
 import dev.quorate.raft.spi.MemberProgress;
 import dev.quorate.raft.spi.SnapshotGuard;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -54,7 +53,7 @@ final class OldEntries {
     private final Map<Long, Loaded> loaded = new HashMap<>(); // the last result, by member
     private final Set<Long> loading = new HashSet<>();
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
-    private volatile List<Long> needs = List.of(); // the first entry that each lagging follower lacks
+    private volatile Map<Long, Long> needs = Map.of(); // the first entry that each lagging follower lacks
     private volatile long givenUp; // there is no room for the entries up to this one
 
     /** @param mailbox must pass each result to {@link #loaded} */
@@ -92,10 +91,9 @@ final class OldEntries {
         if (last != null && last.first == first && last.slice != null) {
             return last.slice.entries();
         }
-        boolean maySend = guard.maySend();
-        if (!serves(memberId, first) || (last != null && last.first == first && (maySend || !last.byChoice))) {
-            if (!maySend) {
-                guard.withheld(memberId);
+        if (!serves(memberId, first)
+                || (last != null && last.first == first && (!last.byChoice || guard.mayOverwrite(memberId)))) {
+            if (!guard.requestSnapshot(memberId, first == 1)) {
                 return List.of();
             }
             return limits.keepsMoreOnDemand() && pacing.delays(memberId) ? List.of() : null;
@@ -113,7 +111,8 @@ final class OldEntries {
      * a follower that has got a snapshot is served, or it would need the next one at once.
      */
     private boolean serves(long memberId, long first) {
-        return first > 1 && (limits.keepsMoreOnDemand() || slowFollowers.contains(memberId) || !guard.maySend());
+        return first > 1
+                && (limits.keepsMoreOnDemand() || slowFollowers.contains(memberId) || !guard.mayOverwrite(memberId));
     }
 
     /** See {@link LogStorage#droppedTerm}. The log may have released an entry since it was read. */
@@ -147,20 +146,18 @@ final class OldEntries {
      * @param firstInMemory the first entry that needs no disk
      */
     void updateKept(long firstInMemory) {
-        List<Long> lagging = new ArrayList<>();
-        Set<Long> served = new HashSet<>();
+        Map<Long, Long> lagging = new HashMap<>();
         long keep = Long.MAX_VALUE;
         for (MemberProgress member : core.progress()) {
             long need = slowFollowers.neededIndex(member);
             if (serves(member.memberId(), need)) {
                 keep = need > givenUp ? Math.min(keep, need) : keep;
                 if (need < firstInMemory) {
-                    lagging.add(need);
-                    served.add(member.memberId());
+                    lagging.put(member.memberId(), need);
                 }
             }
         }
-        loaded.keySet().retainAll(served);
+        loaded.keySet().retainAll(lagging.keySet());
         logStage.keepFrom(keep);
         needs = lagging;
         if (!lagging.isEmpty()) {
@@ -171,19 +168,21 @@ final class OldEntries {
     private void work() {
         for (Request request = requests.poll(); request != null; request = requests.poll()) {
             long bytes = reader.bytesFrom(request.first);
-            boolean byChoice = guard.maySend()
+            boolean byChoice = guard.mayOverwrite(request.memberId)
                     && (!limits.room().isWorthSending(bytes)
                             || (!request.afterSnapshot && limits.room().prefersSnapshot(bytes)));
             mailbox.accept(new Loaded(request.memberId, request.first, byChoice ? null : read(request), byChoice));
         }
-        givenUp = needs.stream()
-                .filter(need -> !mayKeep(reader.bytesFrom(need)))
+        givenUp = needs.entrySet().stream()
+                .filter(need -> !mayKeep(need.getKey(), reader.bytesFrom(need.getValue())))
+                .map(Map.Entry::getValue)
                 .max(Long::compare)
                 .orElse(0L);
     }
 
-    private boolean mayKeep(long logBytes) {
-        return guard.maySend() ? limits.room().mayKeep(logBytes) : limits.room().fits(logBytes);
+    private boolean mayKeep(long memberId, long logBytes) {
+        LogRoom room = limits.room();
+        return guard.mayOverwrite(memberId) ? room.mayKeep(logBytes) : room.fits(logBytes);
     }
 
     private LogReader.@Nullable Slice read(Request request) {

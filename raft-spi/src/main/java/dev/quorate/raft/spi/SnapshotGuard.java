@@ -10,12 +10,14 @@ public interface SnapshotGuard {
     /** Allows all snapshots. */
     SnapshotGuard NONE = new SnapshotGuard() {
         @Override
-        public boolean maySend() {
+        public boolean mayOverwrite(long followerId) {
             return true;
         }
 
         @Override
-        public void withheld(long followerId) {}
+        public boolean requestSnapshot(long followerId, boolean empty) {
+            return true;
+        }
 
         @Override
         public void checkSender(long senderId) {}
@@ -24,11 +26,16 @@ public interface SnapshotGuard {
         public void received(long senderId, long index) {}
     };
 
-    /** Returns whether this member may send snapshots. If not, it serves followers from its log. Does not block. */
-    boolean maySend();
+    /** Returns whether a snapshot may replace a follower's data. If not, the log serves it. Does not block. */
+    boolean mayOverwrite(long followerId);
 
-    /** Called repeatedly while a follower needs a snapshot that this member may not send. Does not block. */
-    void withheld(long followerId);
+    /**
+     * Returns whether a follower that the log does not serve gets a snapshot. If not, the follower waits, and this is
+     * called repeatedly. Does not block.
+     *
+     * @param empty whether the follower has no entries, and so no data to lose
+     */
+    boolean requestSnapshot(long followerId, boolean empty);
 
     /** Called before a snapshot is received. Throws to reject it. */
     void checkSender(long senderId) throws IOException;

@@ -113,7 +113,7 @@ public final class SnapshotTransfer {
             return new StateSnapshot(
                     snapshot,
                     new OutgoingSnapshot(rows, bytes, known, calls, progress, onClose, state.onStorageFailure())
-                            .abortedBy(quarantine::refusal));
+                            .abortedBy(quarantine::refusalFor));
         } catch (RuntimeException e) {
             rows.close();
             state.onStorageFailure().accept(e);

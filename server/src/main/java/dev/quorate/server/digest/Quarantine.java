@@ -2,6 +2,8 @@
 package dev.quorate.server.digest;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.AlarmMember;
+import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.problem.DataOrigin;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
@@ -17,16 +19,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 
-/** Keeps the data of outvoted members from being copied, and reports the verdicts. Thread-safe. */
+/** Keeps outvoted data from being copied, and disputed data from replacing any. Reports both. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class Quarantine implements SnapshotGuard {
+    private static final String DISPUTE = "the alarm CORRUPT or a difference puts the leader's data in doubt";
+
     private final WriteComparison.Cluster cluster;
     private final RecordKeeper keeper;
     private final WriteSums sums;
     private final Set<Long> withheld = ConcurrentHashMap.newKeySet(); // since the last round
+    private final Set<Long> filled = ConcurrentHashMap.newKeySet(); // were empty when they last needed a snapshot
+    private volatile Function<AlarmType, List<AlarmMember>> alarms = type -> List.of();
     private volatile Set<Long> waiting = Set.of();
     private volatile long staleRevision;
 
@@ -34,6 +41,11 @@ public final class Quarantine implements SnapshotGuard {
         this.cluster = cluster;
         this.keeper = keeper;
         this.sums = sums;
+    }
+
+    /** Lets the alarm CORRUPT count as a disagreement. Called before Raft starts. */
+    public void follow(Function<AlarmType, List<AlarmMember>> activeAlarms) {
+        alarms = activeAlarms;
     }
 
     /** Returns the advice on how to lift a verdict, which means accepting the wrong data. */
@@ -111,14 +123,55 @@ public final class Quarantine implements SnapshotGuard {
                                 + howToLift(cluster.memberId()));
     }
 
-    @Override
+    /** Returns why a snapshot that is on its way to a follower must not arrive; empty if it may. */
+    public Optional<String> refusalFor(long followerId) {
+        return mayReceive(followerId) ? Optional.empty() : refusal().or(() -> Optional.of(DISPUTE));
+    }
+
+    /** Returns whether this member is not outvoted. */
     public boolean maySend() {
         return !isOutvoted(cluster.memberId());
     }
 
     @Override
-    public void withheld(long followerId) {
-        withheld.add(followerId);
+    public boolean mayOverwrite(long followerId) {
+        return maySend() && (!isDisputed() || isOutvoted(followerId) || isChosen());
+    }
+
+    private boolean isDisputed() {
+        return !alarms.apply(AlarmType.CORRUPT).isEmpty()
+                || !keeper.current().differences.keySet().stream().allMatch(this::isOutvoted);
+    }
+
+    /** Returns whether an operator has accepted this member's data, against a majority that is not yet replaced. */
+    private boolean isChosen() {
+        ComparisonRecord record = keeper.current();
+        return record.isLifted(cluster.memberId())
+                && record.rulings.values().stream()
+                        .filter(Ruling::lifted)
+                        .flatMap(one -> one.majority().stream())
+                        .anyMatch(cluster.names().get()::containsKey);
+    }
+
+    /** An alarm outlasts the verdict that came with it, so it accuses only a member that has had no verdict. */
+    private boolean mayReceive(long followerId) {
+        boolean accused = alarms.apply(AlarmType.CORRUPT).stream().anyMatch(one -> one.memberId() == cluster.memberId())
+                && !keeper.current().rulings.containsKey(cluster.memberId());
+        return mayOverwrite(followerId) || (filled.contains(followerId) && maySend() && !accused);
+    }
+
+    @Override
+    public boolean requestSnapshot(long followerId, boolean empty) {
+        if (empty) {
+            filled.add(followerId);
+        } else {
+            filled.remove(followerId);
+        }
+        boolean granted = mayReceive(followerId);
+        if (!granted) {
+            withheld.add(followerId);
+        }
+        return granted;
     }
 
     /** Forgets the followers that have not asked for a snapshot since the last call. */
@@ -169,7 +222,7 @@ public final class Quarantine implements SnapshotGuard {
     /** Returns a problem for each verdict, for each difference that none explains, and for each waiting follower. */
     public List<Problem> problems() {
         ComparisonRecord record = keeper.current();
-        if (record.differences.isEmpty() && record.rulings.isEmpty()) {
+        if (record.differences.isEmpty() && record.rulings.isEmpty() && waiting.isEmpty()) {
             return List.of();
         }
         Map<Long, String> names = new TreeMap<>(cluster.names().get());
@@ -188,7 +241,12 @@ public final class Quarantine implements SnapshotGuard {
                 found.add(ProblemCode.HASHES_DIFFER.of(
                         subject, "its keys differ from those of " + name + ", whose verdict was lifted"));
             }
-            if (waiting.contains(id) && !record.outvoted().isEmpty()) {
+            if (waiting.contains(id) && id != cluster.memberId() && maySend()) {
+                if (!mayReceive(id)) {
+                    found.add(ProblemCode.HASHES_NO_SOURCE.of(
+                            subject, name + " needs a snapshot, and waits because " + DISPUTE));
+                }
+            } else if (waiting.contains(id) && !record.outvoted().isEmpty()) {
                 long leader = maySend() ? record.outvoted().get(0) : cluster.memberId();
                 found.add(ProblemCode.HASHES_NO_SOURCE
                         .of(

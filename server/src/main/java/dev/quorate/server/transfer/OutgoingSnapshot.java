@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,7 +48,8 @@ public final class OutgoingSnapshot implements PeerTransport.SnapshotState {
     private final Consumer<Throwable> onFailure;
     private @Nullable SnapshotImage image;
     private volatile TransferProgress.@Nullable Step step; // null until the receiver is known
-    private volatile Supplier<Optional<String>> refusal = Optional::empty;
+    private volatile LongFunction<Optional<String>> refusal = receiver -> Optional.empty();
+    private volatile long receiverId;
     private boolean closed;
 
     /**
@@ -78,10 +79,15 @@ public final class OutgoingSnapshot implements PeerTransport.SnapshotState {
         this.onFailure = onFailure;
     }
 
-    /** Lets the transfer fail as soon as the supplier returns a reason. */
-    public OutgoingSnapshot abortedBy(Supplier<Optional<String>> reason) {
+    /** Lets the transfer fail as soon as the function returns a reason for its receiver. */
+    public OutgoingSnapshot abortedBy(LongFunction<Optional<String>> reason) {
         refusal = reason;
         return this;
+    }
+
+    /** Names the receiver, before the content is opened. {@link #openFor} does this too. */
+    public void addressTo(long memberId) {
+        receiverId = memberId;
     }
 
     /** Lets this member tell a leader which form of a snapshot it understands, beside etcd's. */
@@ -91,6 +97,7 @@ public final class OutgoingSnapshot implements PeerTransport.SnapshotState {
 
     @Override
     public Optional<InputStream> openFor(long memberId) throws IOException {
+        addressTo(memberId);
         String id = Long.toHexString(memberId);
         step = progress.begin(id, "sending a snapshot to " + id);
         return understandsRows(memberId) ? Optional.of(openRows()) : Optional.empty();
@@ -129,7 +136,7 @@ public final class OutgoingSnapshot implements PeerTransport.SnapshotState {
         InputStream content = new FilterInputStream(source) {
             @Override
             public int read(byte[] target, int offset, int length) throws IOException {
-                Optional<String> reason = refusal.get();
+                Optional<String> reason = refusal.apply(receiverId);
                 if (reason.isPresent()) {
                     throw new IOException(reason.get());
                 }

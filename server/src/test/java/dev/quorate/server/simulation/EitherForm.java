@@ -21,6 +21,7 @@ record EitherForm(Message message, SnapshotState state) implements SnapshotState
     @Override
     public InputStream open() throws IOException {
         boolean asFile = (Objects.requireNonNull(message.snapshot()).index() + message.term()) % 3 == 0;
+        ((OutgoingSnapshot) state).addressTo(message.to());
         return asFile ? state.open() : ((OutgoingSnapshot) state).openRows();
     }
 
