@@ -19,12 +19,15 @@ import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.simulation.RowFiles;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.TimelineId;
 import dev.quorate.server.timeline.io.TimelineExchange;
 import dev.quorate.server.timeline.io.TimelineFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +39,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the real {@link BackupSchedule} of whole simulated members on one bucket. A task runs on the caller's thread,
@@ -91,10 +95,19 @@ public final class SimulatedBackups implements Clock {
             BackupTimelines found = new BackupTimelines(open());
             return found.spans().isEmpty()
                     ? Optional.empty()
-                    : Optional.of(found.latest(null).open(new RowFiles(), scratch, bytes -> {}));
+                    : Optional.of(found.latest(chosen(found)).open(new RowFiles(), scratch, bytes -> {}));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** A log gets a second ID if all that hold the first are replaced. The operator then names the later one. */
+    private static @Nullable TimelineId chosen(BackupTimelines found) {
+        TimelineId last = Collections.max(
+                        found.spans(),
+                        Comparator.comparingLong(span -> span.last().millis()))
+                .timeline();
+        return found.spans().stream().allMatch(span -> span.timeline().equals(last)) ? null : last;
     }
 
     @Override
