@@ -9,10 +9,13 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.CommitSettings;
+import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.storage.contract.NumberedBatches;
+import dev.quorate.api.testing.FileTrace;
+import dev.quorate.api.testing.ObservedFiles;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
@@ -20,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
@@ -277,5 +281,46 @@ final class BboltEngineFileTest {
         } catch (IOException e) {
             throw new AssertionError(e);
         }
+    }
+
+    /** {@link BboltPowerLossTest} checks the order of writes and syncs, but on a simulated disk. */
+    @Test
+    void syncsTheRealFileForACommitADefragmentationAndACheckpoint() {
+        List<String> replacement = List.of("sync db.tmp.quorate", "move db.tmp.quorate db", "sync .");
+        FileTrace trace = new FileTrace(directory);
+        try (StorageEngine engine = new BboltEngineProvider().open(trace.root(), NumberedBatches.BUCKETS)) {
+            assertThat(trace.take()).containsSubsequence(replacement);
+            engine.write(batch(1), 1);
+            engine.flush();
+            assertThat(trace.take()).containsExactly("sync db");
+            engine.compact();
+            assertThat(trace.take()).containsSubsequence(replacement);
+            engine.checkpoint(trace.root().resolve("copy"));
+            assertThat(trace.take()).endsWith("sync copy/db", "sync copy");
+        }
+    }
+
+    @Test
+    void syncsThePagesOfACommitBeforeItWritesTheMetaPage() throws IOException {
+        open().close();
+        Path file = directory.resolve(BboltEngine.FILE);
+        List<Bytes> metaPages = new ArrayList<>(); // at each sync
+        Path observed = ObservedFiles.of(directory, (operation, paths) -> {
+            if (operation.equals("sync")) {
+                metaPages.add(metaPages(file));
+            }
+        });
+        try (StorageEngine engine = new BboltEngineProvider().open(observed, NumberedBatches.BUCKETS)) {
+            Bytes before = metaPages(file);
+            metaPages.clear();
+            engine.write(batch(1), 1);
+            engine.flush();
+
+            assertThat(metaPages).containsExactly(before, metaPages(file)).doesNotHaveDuplicates();
+        }
+    }
+
+    private static Bytes metaPages(Path file) throws IOException {
+        return Bytes.wrap(Files.readAllBytes(file)).slice(0, 2 * 4096);
     }
 }
