@@ -50,13 +50,15 @@ final class CompactionHashes {
     private static final class Entry {
         final long compactRevision;
         final long revision;
+        final boolean hasKeys;
         final Digest newer; // of the records that the compaction has read
         int olderCrc = KvHasher.START; // of the records before those; guarded by reading
         volatile @Nullable Hash hash; // null while it is deferred
 
-        Entry(long compactRevision, long revision, Digest newer) {
+        Entry(long compactRevision, long revision, boolean hasKeys, Digest newer) {
             this.compactRevision = compactRevision;
             this.revision = revision;
+            this.hasKeys = hasKeys;
             this.newer = newer;
         }
 
@@ -75,8 +77,8 @@ final class CompactionHashes {
      * @param records the records that the compaction has hashed
      * @param deferred whether the records before {@code compactRevision} are missing from them
      */
-    synchronized void add(long compactRevision, long revision, Digest records, boolean deferred) {
-        Entry entry = new Entry(compactRevision, revision, records);
+    synchronized void add(long compactRevision, long revision, boolean hasKeys, Digest records, boolean deferred) {
+        Entry entry = new Entry(compactRevision, revision, hasKeys, records);
         if (!deferred) {
             entry.complete();
         }
@@ -85,6 +87,11 @@ final class CompactionHashes {
             entries.remove(0);
             dropUnneeded();
         }
+    }
+
+    /** Returns whether one of these compactions has found a key at its revision. */
+    synchronized boolean hadKeys(long revision) {
+        return entries.stream().anyMatch(entry -> entry.revision == revision && entry.hasKeys);
     }
 
     private synchronized List<Entry> deferred() {

@@ -34,6 +34,7 @@ final class CompactionScan {
     private final Set<Bytes> dead = new TreeSet<>();
     private boolean partial;
     private Bytes from = Bytes.EMPTY; // empty before the first step
+    private boolean hasKeys;
     private boolean skipsUnneeded;
     private long deferredBelow;
     private boolean ended;
@@ -63,7 +64,8 @@ final class CompactionScan {
             return;
         }
         if (from.isEmpty()) {
-            skipsUnneeded = KvHasher.anyKey(index, revision) || hasTombstone();
+            hasKeys = KvHasher.anyKey(index, revision);
+            skipsUnneeded = hasKeys || hasTombstone();
             partial &= skipsUnneeded; // otherwise the hash includes dead records, and all records are dead
             from = RevisionKeys.of(partial ? previous : 0, 0);
         }
@@ -146,6 +148,6 @@ final class CompactionScan {
 
     /** Called after all deletions are written. */
     void storeHash() {
-        hashes.add(previous, revision, hasher.digest(), partial);
+        hashes.add(previous, revision, hasKeys, hasher.digest(), partial);
     }
 }

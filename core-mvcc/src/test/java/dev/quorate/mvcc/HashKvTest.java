@@ -38,6 +38,18 @@ class HashKvTest {
     }
 
     @Test
+    void knowsWhetherTheRevisionOfAHashHasKeys() {
+        fixture.put("a", "1");
+        compact(2);
+        delete("a", "");
+        fixture.put("a", "2");
+        assertThat(fixture.store.hasKeysAt(3)).isFalse();
+        compact(3);
+        compact(4);
+        assertThat(List.of(2L, 3L, 4L)).map(fixture.store::hasKeysAt).containsExactly(true, false, true);
+    }
+
+    @Test
     void matchesEtcdAcrossCompactions() {
         fixture.put("a", "1");
         fixture.put("b", "2");

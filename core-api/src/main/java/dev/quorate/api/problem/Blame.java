@@ -5,6 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 
@@ -24,10 +27,48 @@ public record Blame(
         Map<Long, DataOrigin> origins,
         Set<Long> outvoted,
         Map<Long, Long> lifted) {
-    /** The hash of a member's keys up to a revision. */
-    public record Hash(long revision, long compactRevision, int value) {
-        boolean contradicts(Hash other) {
-            return revision == other.revision && compactRevision == other.compactRevision && value != other.value;
+    /**
+     * The hash of a member's keys up to a revision. Every comparison of hashes uses these methods.
+     *
+     * @param hasKeys whether a key is known to exist at that revision
+     */
+    public record Hash(long revision, long compactRevision, int value, boolean hasKeys) {
+        /** Creates the hash of a revision that has keys. */
+        public Hash(long revision, long compactRevision, int value) {
+            this(revision, compactRevision, value, true);
+        }
+
+        /**
+         * Asks for the hash of the rows that are stored now. For the revision of a compaction, HashKV answers with the
+         * hash from before it. So with {@code latest}, this asks for revision 0 first, and keeps an answer that fits.
+         */
+        public static <T> CompletableFuture<T> ask(
+                long revision, boolean latest, LongFunction<CompletableFuture<T>> hashKv, Predicate<T> fits) {
+            return hashKv.apply(latest ? 0 : revision)
+                    .thenCompose(answer -> latest && !fits.test(answer)
+                            ? hashKv.apply(revision)
+                            : CompletableFuture.completedFuture(answer));
+        }
+
+        /** Returns whether two hashes prove that the keys are equal. */
+        public boolean matches(Hash other) {
+            return revision == other.revision && compactRevision == other.compactRevision && value == other.value;
+        }
+
+        /**
+         * Returns whether two hashes prove that the keys differ. At a revision without keys, a hash may or may not
+         * include dead rows up to the compact revision, as in etcd, so healthy members can have different ones.
+         */
+        public boolean contradicts(Hash other) {
+            return (hasKeys || other.hasKeys || compactRevision <= 0)
+                    && revision == other.revision
+                    && compactRevision == other.compactRevision
+                    && value != other.value;
+        }
+
+        /** Returns whether two hashes prove anything. If not, a check must not count them as compared. */
+        public boolean isComparable(Hash other) {
+            return matches(other) || contradicts(other);
         }
     }
 
@@ -39,7 +80,7 @@ public record Blame(
     /** Returns the members that have a hash. */
     public Set<Long> membersWith(Hash hash) {
         return hashes.keySet().stream()
-                .filter(id -> hash.equals(hashes.get(id)))
+                .filter(id -> hash.matches(hashes.get(id)))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

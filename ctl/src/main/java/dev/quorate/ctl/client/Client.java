@@ -9,10 +9,12 @@ import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
+import dev.quorate.api.problem.Blame;
 import dev.quorate.client.RemoteServices;
 import dev.quorate.client.RemoteSettings;
 import dev.quorate.client.channel.Channel;
@@ -140,6 +142,16 @@ public final class Client implements AutoCloseable {
     /** Calls the maintenance service. */
     public <A> A maintenance(Function<Maintenance, CompletableFuture<A>> call) {
         return answer(call.apply(services().maintenance()));
+    }
+
+    /** Asks a member for the hash of its stored keys. With {@code latest}, the revision has just been its last. */
+    public static CompletableFuture<Blame.Hash> hashKeys(Kv kv, Maintenance member, long revision, boolean latest) {
+        RangeRequest.Builder all = RangeRequest.builder(new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY));
+        RangeRequest count =
+                all.revision(revision).countOnly(true).serializable(true).build();
+        var hasKeys = kv.range(count).handle((keys, failure) -> failure == null && keys.count() > 0);
+        return Blame.Hash.ask(revision, latest, member::hashKv, one -> one.hashRevision() == revision)
+                .thenCombine(hasKeys, (one, any) -> new Blame.Hash(revision, one.compactRevision(), one.hash(), any));
     }
 
     /** Waits for the next chunk of a download. Closes the client at the deadline, which a download does not know. */

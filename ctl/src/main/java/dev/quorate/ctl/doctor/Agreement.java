@@ -2,7 +2,6 @@
 package dev.quorate.ctl.doctor;
 
 import dev.quorate.api.error.EtcdError;
-import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.problem.Blame;
 import dev.quorate.api.problem.DataOrigin;
@@ -176,14 +175,12 @@ final class Agreement {
 
     /** Returns whether all other voters that were reached have given the same hash. A missing one is unknown. */
     private boolean haveOneHashWithout(long id) {
-        List<List<Long>> hashes = survey.members.values().stream()
+        List<Source> others = survey.members.values().stream()
                 .filter(one -> !one.learner() && one.id() != id)
                 .flatMap(one -> Stream.ofNullable(survey.reached.get(one.id())))
-                .map(Source::hash)
-                .map(one -> one == null ? List.<Long>of() : List.of(one.compactRevision(), (long) one.hash()))
-                .distinct()
                 .toList();
-        return hashes.size() == 1 && !hashes.get(0).isEmpty();
+        Blame.Hash first = others.isEmpty() ? null : others.get(0).hash();
+        return first != null && others.stream().map(Source::hash).allMatch(one -> one != null && one.matches(first));
     }
 
     /** Returns whether all members that have reported a revision have the same one. */
@@ -196,24 +193,17 @@ final class Agreement {
                 == 1;
     }
 
-    /**
-     * Compares the hashes of members that were compacted at the same revision, since other hashes are not comparable.
-     * Reports each member whose hash is not shared by a majority of those members.
-     */
+    /** Reports each member whose hash is not shared by a majority of the members that it can be compared with. */
     private Set<Long> hashes() {
-        Map<Long, HashKvResponse> hashes = new LinkedHashMap<>();
-        survey.reached.forEach((id, source) -> hashes.computeIfAbsent(id, first -> source.hash()));
-        // If a store has no keys, its hash includes rows that a running compaction has not deleted yet. Different
-        // hashes prove nothing then.
-        boolean empty = survey.anyMetrics(page -> page.value("etcd_debugging_mvcc_keys_total") == 0);
+        Map<Long, Blame.Hash> hashes = blame().hashes();
         Set<Long> agreeing = new HashSet<>();
         List<Long> differing = new ArrayList<>();
         hashes.forEach((id, own) -> {
-            List<HashKvResponse> peers = new ArrayList<>(hashes.values());
-            peers.removeIf(other -> other.compactRevision() != own.compactRevision());
-            long equal = peers.stream().filter(one -> one.hash() == own.hash()).count();
-            if (peers.size() == 1 || (empty && own.compactRevision() > 0 && equal < peers.size())) {
-                findings.unchecked(Check.HASHES, survey.name(id), "no other member gave a hash at the same compaction");
+            List<Blame.Hash> peers =
+                    hashes.values().stream().filter(own::isComparable).toList();
+            long equal = peers.stream().filter(own::matches).count();
+            if (peers.size() == 1) {
+                findings.unchecked(Check.HASHES, survey.name(id), "no other member gave a comparable hash");
             } else {
                 (2 * equal <= peers.size() ? differing : agreeing).add(id);
             }
@@ -249,9 +239,7 @@ final class Agreement {
     /** Omits the verdicts, since {@link #writesDiffer} advises no replacement if there are several or lifted ones. */
     private Blame blame() {
         Map<Long, Blame.Hash> hashes = new TreeMap<>();
-        survey.reached.forEach((id, source) -> Optional.ofNullable(source.hash())
-                .ifPresent(
-                        one -> hashes.put(id, new Blame.Hash(one.hashRevision(), one.compactRevision(), one.hash()))));
+        survey.reached.forEach((id, source) -> hashes.computeIfAbsent(id, first -> source.hash()));
         Map<Long, DataOrigin> origins = new TreeMap<>();
         survey.reached.forEach((id, source) -> DataOrigin.parse(source.metrics().label(DataOrigin.GAUGE, "origin"))
                 .ifPresent(origin -> origins.put(id, origin)));

@@ -4,11 +4,11 @@ package dev.quorate.ctl.doctor;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.model.AuthenticateResponse;
-import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.MemberListResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.problem.Blame;
 import dev.quorate.api.security.PemFiles;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.client.RemoteServices;
@@ -56,7 +56,7 @@ final class Examination {
     private final Map<Long, Long> committed = new ConcurrentHashMap<>(); // the leader's commit index, by cluster id
     // A copy of revisions, taken when the members have been discovered, or after half of the time.
     private final CompletableFuture<Map<Long, Long>> surveyed = new CompletableFuture<>();
-    private final Map<List<Long>, CompletableFuture<HashKvResponse>> hashes = new ConcurrentHashMap<>();
+    private final Map<List<Long>, CompletableFuture<Blame.Hash>> hashes = new ConcurrentHashMap<>();
     private final Map<String, Supplier<Source>> probes = new LinkedHashMap<>(); // guarded by this
     private final Queue<CompletableFuture<?>> discoveries = new ConcurrentLinkedQueue<>();
     private final Queue<CompletableFuture<?>> questions = new ConcurrentLinkedQueue<>();
@@ -235,13 +235,14 @@ final class Examination {
         return list.members();
     }
 
-    private CompletableFuture<HashKvResponse> hash(ResponseHeader member, RemoteServices services) {
+    private CompletableFuture<Blame.Hash> hash(ResponseHeader member, RemoteServices services) {
         Long revision = surveyed.join().get(member.clusterId());
         return revision == null
                 ? CompletableFuture.failedFuture(new IOException(Source.LATE))
                 : hashes.computeIfAbsent(
                         List.of(member.clusterId(), member.memberId()),
-                        once -> services.maintenance().hashKv(revision));
+                        once -> Client.hashKeys(
+                                services.kv(), services.maintenance(), revision, member.revision() == revision));
     }
 
     private String get(String address, String path, String token, Map<String, List<Expiry>> chains) throws IOException {

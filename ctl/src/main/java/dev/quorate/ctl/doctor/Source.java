@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.doctor;
 
-import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.problem.Blame;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.security.CertificateExpiry;
 import java.security.cert.X509Certificate;
@@ -34,7 +34,7 @@ record Source(
         String silence,
         @Nullable StatusResponse status,
         List<Member> members,
-        @Nullable HashKvResponse hash,
+        Blame.@Nullable Hash hash,
         long lag,
         Samples metrics,
         String stall,

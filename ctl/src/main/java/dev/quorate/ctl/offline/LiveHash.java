@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.problem.Blame;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.Client;
@@ -24,11 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Compares a restored file with the running cluster. Only hashes with the same compact revision are comparable. */
+/** Compares a restored file with the running cluster. */
 final class LiveHash {
     private final Session session;
     private final Console console;
-    private @Nullable HashKvResponse hash;
+    private Blame.@Nullable Hash hash;
     private long clusterRevision;
     private String failure = "";
 
@@ -85,38 +86,37 @@ final class LiveHash {
                     .range(RangeRequest.of(Bytes.utf8("health")))
                     .header()
                     .revision();
-            // For the revision of a compaction, a member answers with the hash from before that compaction.
-            HashKvResponse latest = revision == clusterRevision ? hashKv(client, 0) : null;
-            hash = latest != null && latest.hashRevision() == revision ? latest : hashKv(client, revision);
+            Client limited = session.hasCommandTimeout() ? client.within(session.commandDeadline()) : client;
+            hash = limited.maintenance(
+                    member -> Client.hashKeys(limited.services().kv(), member, revision, revision == clusterRevision));
         } catch (EtcdException e) {
             failure = ErrorText.of(e);
         }
     }
 
-    private HashKvResponse hashKv(Client client, long revision) {
-        return (session.hasCommandTimeout() ? client.within(session.commandDeadline()) : client)
-                .maintenance(member -> member.hashKv(revision));
-    }
-
     /** Returns the result if the hashes are equal. Throws {@link ExitException} if they differ or were not compared. */
     String compare(Path file, long revision, long archivedRevision) throws IOException {
-        if (hash == null || hash.hashRevision() != revision) {
+        if (hash == null || hash.revision() != revision) {
             prefetch(revision);
         }
-        HashKvResponse live = hash;
+        Blame.Hash live = hash;
         String lag = clusterRevision < archivedRevision
                 ? "the cluster is at revision " + clusterRevision + ", before the archive"
                 : "the archive is " + (clusterRevision - archivedRevision) + " revisions behind the cluster";
         if (live == null) {
             throw failed("not compared with the cluster: " + failure + (clusterRevision == 0 ? "" : "; " + lag));
         }
-        HashKvResponse own = StoredKeys.hash(file, 0);
+        HashKvResponse stored = StoredKeys.hash(file, 0);
+        Blame.Hash own = new Blame.Hash(revision, stored.compactRevision(), stored.hash(), false);
         if (own.compactRevision() != live.compactRevision()) {
             throw failed("not compared with the cluster: it is compacted at revision "
                     + Math.max(0, live.compactRevision()) + ", and the restored state at "
                     + Math.max(0, own.compactRevision()) + ". Verify the latest state once the compaction is archived; "
                     + lag);
-        } else if (own.hash() != live.hash()) {
+        } else if (!own.isComparable(live)) {
+            throw failed("not compared with the cluster: it is not known to have a key at revision " + revision
+                    + ", so the hash is ambiguous. Verify a revision that has keys; " + lag);
+        } else if (own.contradicts(live)) {
             throw failed("the hash at revision " + revision + " differs from the cluster's: check that the location"
                     + " and --timeline are those of this cluster, and run \"quoratectl doctor\"; " + lag);
         }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.DowngradeInfo;
-import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.StatusResponse;
+import dev.quorate.api.problem.Blame;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.seed.TestSeed;
@@ -80,7 +80,7 @@ class DiagnosisTest {
     }
 
     private static Findings findingsOf(
-            Map<Check, String> gaps, List<List<Problem>> problems, long thirdRevision, @Nullable HashKvResponse hash) {
+            Map<Check, String> gaps, List<List<Problem>> problems, long thirdRevision, Blame.@Nullable Hash hash) {
         List<Member> members = LongStream.rangeClosed(1, 3)
                 .mapToObj(id -> new Member(id, "m" + id, PEERS, List.of("http://h" + id + ":1"), false))
                 .toList();
@@ -237,13 +237,33 @@ class DiagnosisTest {
                 .contains("member remove 3");
     }
 
+    @Test
+    void blamesNoMemberForItsHashAtARevisionWithoutKeys() {
+        Blame.Hash majority = new Blame.Hash(9, 5, 0, false);
+        Findings ambiguous = findingsOfHashes("0:0", List.of(), majority, new Blame.Hash(9, 5, 1, false));
+        assertThat(ambiguous.problems).isEmpty();
+        assertThat(ambiguous.unchecked)
+                .containsEntry(
+                        new Findings.Finding(Check.HASHES, "no other member gave a comparable hash", ""), Set.of("m3"));
+        assertThat(findingsOfHashes("0:0", List.of(), majority, hash(1, 5))
+                        .problems
+                        .values())
+                .containsExactly(Set.of("m3"));
+    }
+
     /** The hash of member 3 differs. Only member 2 may have installed a snapshot. */
     private static Stream<String> remediesForTheThird(String secondOrigin, List<Problem> problems) {
         return remediesForTheThird(secondOrigin, problems, hash(1, 5));
     }
 
     private static Stream<String> remediesForTheThird(
-            String secondOrigin, List<Problem> problems, @Nullable HashKvResponse third) {
+            String secondOrigin, List<Problem> problems, Blame.@Nullable Hash third) {
+        return findingsOfHashes(secondOrigin, problems, hash(0, 5), third).problems.keySet().stream()
+                .map(Findings.Finding::remedy);
+    }
+
+    private static Findings findingsOfHashes(
+            String secondOrigin, List<Problem> problems, Blame.Hash others, Blame.@Nullable Hash third) {
         List<Member> members = LongStream.rangeClosed(1, 3)
                 .mapToObj(id -> new Member(id, "m" + id, PEERS, List.of("http://h" + id + ":1"), false))
                 .toList();
@@ -257,7 +277,7 @@ class DiagnosisTest {
                     "",
                     statusOf(id),
                     members,
-                    id == 3 ? third : hash(0, 5),
+                    id == 3 ? third : others,
                     0,
                     page,
                     "",
@@ -266,8 +286,7 @@ class DiagnosisTest {
                     9,
                     problems));
         }
-        return Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW)).problems.keySet().stream()
-                .map(Findings.Finding::remedy);
+        return Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW));
     }
 
     @Test
@@ -416,11 +435,11 @@ class DiagnosisTest {
         return sources;
     }
 
-    private static HashKvResponse hash(int hash, long compactRevision) {
-        return new HashKvResponse(ResponseHeader.ofRevision(9), hash, compactRevision, 9);
+    private static Blame.Hash hash(int hash, long compactRevision) {
+        return new Blame.Hash(9, compactRevision, hash, true);
     }
 
-    private Source member(int id, List<Member> members, String version, HashKvResponse hash, String peers) {
+    private Source member(int id, List<Member> members, String version, Blame.Hash hash, String peers) {
         int disk = fault(Check.DISK, id);
         long[][] syncs = {{1000, 500 + disk, 10}, {1000, 20, 10 + disk}, {4 + disk, 4 + disk, 4 + disk}
         }; // all, slow, very slow

@@ -6,7 +6,6 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.AlarmAction;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmType;
-import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.FaultHandler;
@@ -32,7 +31,6 @@ import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.Schedule;
 import dev.quorate.server.service.MaintenanceService;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -98,20 +96,14 @@ final class CorruptionChecks implements MemberHashes {
         return () -> {
             if (leaders.leaderId() == memberId() && running.compareAndSet(false, true)) {
                 votes.witnesses(store::revision)
-                        .thenCompose(before -> check.apply(judge(before)))
+                        .thenCompose(before -> check.apply(
+                                (hashes, suspect) -> votes.judge(before, hashes, suspect, this::raiseAlarm)))
                         .whenComplete((done, failure) -> {
                             running.set(false);
                             report(failure);
                         });
             }
         };
-    }
-
-    /** Blames no member if the store has no keys, since its hash then includes rows that await deletion. */
-    private HashJudge judge(Map<Long, HashVotes.Witness> before) {
-        boolean empty =
-                store.compactRevision() > 0 && store.count(new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY)) == 0;
-        return (hashes, suspect) -> votes.judge(empty ? Map.of() : before, hashes, suspect, this::raiseAlarm);
     }
 
     private void report(@Nullable Throwable failure) {
@@ -150,6 +142,11 @@ final class CorruptionChecks implements MemberHashes {
     @Override
     public CompletableFuture<HashRecord> own() {
         return maintenance.hashKv(0).thenApply(HashRecord::of);
+    }
+
+    @Override
+    public boolean hasKeysAt(long revision) {
+        return store.hasKeysAt(revision);
     }
 
     @Override

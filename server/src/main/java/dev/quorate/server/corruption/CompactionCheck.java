@@ -59,31 +59,30 @@ public final class CompactionCheck {
         return Long.toHexString(hashes.memberId());
     }
 
-    /** Returns the number of compactions that were checked. */
+    /** Returns the number of compactions that were compared with at least one peer. */
     private CompletableFuture<Integer> check(List<HashRecord> unchecked, int position, HashJudge judge) {
         if (position == unchecked.size()) {
-            return CompletableFuture.completedFuture(position);
+            return CompletableFuture.completedFuture(0);
         }
         HashRecord own = unchecked.get(position);
-        return hashes.ofPeers(own.hashRevision())
-                .thenCompose(peers -> judge.judge(PeerHash.byMember(hashes.memberId(), own, peers), false)
-                        .thenApply(judged -> !peers.isEmpty() && isDecided(own, peers)))
-                .thenCompose(decided -> decided
-                        ? CompletableFuture.completedFuture(position + 1)
-                        : check(unchecked, position + 1, judge));
+        return HashRound.ask(hashes, own)
+                .thenCompose(round -> judge.judge(round.byMember(), false)
+                        .thenCompose(judged -> !round.peers().isEmpty() && isDecided(own, round)
+                                ? CompletableFuture.completedFuture(0)
+                                : check(unchecked, position + 1, judge))
+                        .thenApply(earlier -> earlier + (round.compared() > 0 ? 1 : 0)));
     }
 
     /**
      * Returns whether the result is conclusive: all members have the same hash, or two of them have different hashes.
      */
-    private boolean isDecided(HashRecord own, List<PeerHash> peers) {
+    private boolean isDecided(HashRecord own, HashRound round) {
+        List<PeerHash> peers = round.peers();
         Map<Integer, List<Long>> membersByHash = new LinkedHashMap<>();
         membersByHash.put(own.hash(), new ArrayList<>(List.of(hashes.memberId())));
-        int checked = 0;
         for (PeerHash peer : peers) {
             HashRecord theirs = peer.hash();
-            if (theirs != null && theirs.compactRevision() == own.compactRevision()) {
-                checked++;
+            if (theirs != null && round.isCompared(peer)) {
                 membersByHash
                         .computeIfAbsent(theirs.hash(), first -> new ArrayList<>())
                         .add(peer.memberId());
@@ -92,23 +91,18 @@ public final class CompactionCheck {
                         .addKeyValue("number-of-peers", peers.size())
                         .addKeyValue("leader-id", ownId())
                         .addKeyValue("peer-id", peer.id())
-                        .addKeyValue(
-                                "reason",
-                                theirs == null
-                                        ? "no response"
-                                        : "the peer's CompactRevision " + theirs.compactRevision()
-                                                + " doesn't match leader's CompactRevision " + own.compactRevision())
+                        .addKeyValue("reason", theirs == null ? "no response" : "other compact revision, or no keys")
                         .log("Skipped peer's hash");
             }
         }
         if (membersByHash.size() == 1) {
-            return isComplete(own, checked, peers.size());
+            return isComplete(own, round.compared(), peers.size());
         }
         membersByHash.forEach((hash, ids) -> logMismatch(own, hash, ids));
         return true;
     }
 
-    private boolean isComplete(HashRecord own, int checked, int peers) {
+    private boolean isComplete(HashRecord own, long checked, int peers) {
         boolean complete = checked == peers;
         if (complete) {
             checkedRevision = Math.max(checkedRevision, own.hashRevision());

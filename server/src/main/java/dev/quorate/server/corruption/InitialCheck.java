@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.corruption;
 
+import dev.quorate.api.problem.Blame;
 import dev.quorate.log.Logs;
 import dev.quorate.schema.HashRecord;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
@@ -38,21 +38,25 @@ public final class InitialCheck {
     public CompletableFuture<Boolean> run() {
         String id = Long.toHexString(hashes.memberId());
         LOG.atInfo().addKeyValue("local-member-id", id).log("starting initial corruption check");
-        return hashes.own()
-                .thenCompose(own -> hashes.ofPeers(own.hashRevision()).thenApply(peers -> agree(own, peers)))
-                .thenApply(consistent -> {
-                    if (consistent) {
-                        LOG.atInfo()
-                                .addKeyValue("local-member-id", id)
-                                .log("initial corruption checking passed; no corruption");
-                    }
-                    return consistent;
-                });
+        return hashes.own().thenCompose(own -> HashRound.ask(hashes, own)).thenApply(round -> {
+            logPeers(round);
+            boolean consistent = round.peers().stream().noneMatch(round::differs);
+            if (round.compared() == 0) {
+                LOG.atWarn()
+                        .addKeyValue("local-member-id", id)
+                        .log("skipped initial corruption check; no peer gave a comparable hash");
+            } else if (consistent) {
+                LOG.atInfo()
+                        .addKeyValue("local-member-id", id)
+                        .log("initial corruption checking passed; no corruption");
+            }
+            return consistent;
+        });
     }
 
-    private boolean agree(HashRecord own, List<PeerHash> peers) {
-        boolean consistent = true;
-        for (PeerHash peer : peers) {
+    private void logPeers(HashRound round) {
+        Blame.Hash own = round.own();
+        for (PeerHash peer : round.peers()) {
             HashRecord theirs = peer.hash();
             if (theirs == null) {
                 FAILURES.forEach((reason, message) -> {
@@ -60,28 +64,25 @@ public final class InitialCheck {
                         warning(own, peer).addKeyValue("error", peer.failure()).log(message);
                     }
                 });
-            } else if (own.hash() != theirs.hash()) {
-                boolean comparable = own.compactRevision() == theirs.compactRevision();
-                consistent &= !comparable;
+            } else if (round.differs(peer) || own.compactRevision() != theirs.compactRevision()) {
                 warning(own, peer)
                         .addKeyValue("remote-peer-revision", theirs.revision())
                         .addKeyValue("remote-peer-compact-revision", theirs.compactRevision())
                         .addKeyValue("remote-peer-hash", Integer.toUnsignedLong(theirs.hash()))
                         .log(
-                                comparable
+                                round.differs(peer)
                                         ? "found different hash values from remote peer"
                                         : "found different compact revision values from remote peer");
             }
         }
-        return consistent;
     }
 
-    private LoggingEventBuilder warning(HashRecord own, PeerHash peer) {
+    private LoggingEventBuilder warning(Blame.Hash own, PeerHash peer) {
         return LOG.atWarn()
                 .addKeyValue("local-member-id", Long.toHexString(hashes.memberId()))
-                .addKeyValue("local-member-revision", own.hashRevision())
+                .addKeyValue("local-member-revision", own.revision())
                 .addKeyValue("local-member-compact-revision", own.compactRevision())
-                .addKeyValue("local-member-hash", Integer.toUnsignedLong(own.hash()))
+                .addKeyValue("local-member-hash", Integer.toUnsignedLong(own.value()))
                 .addKeyValue("remote-peer-id", peer.id())
                 .addKeyValue("remote-peer-endpoints", peer.urls());
     }

@@ -24,10 +24,13 @@ public interface MemberHashes {
     /** Hashes the keys of this member up to its current revision. Reads all keys. */
     CompletableFuture<HashRecord> own();
 
+    /** Returns whether this member is known to have a key at a revision. */
+    boolean hasKeysAt(long revision);
+
     /**
      * Asks every other member for its hash.
      *
-     * @param revision the revision up to which to hash
+     * @param revision the revision up to which to hash; 0 for the current revision of each member
      * @return one element per member; never fails
      */
     CompletableFuture<List<PeerHash>> ofPeers(long revision);

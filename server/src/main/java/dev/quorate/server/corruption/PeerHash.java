@@ -2,12 +2,9 @@
 package dev.quorate.server.corruption;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.problem.Blame;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.schema.HashRecord;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -48,20 +45,6 @@ public record PeerHash(
      */
     public static PeerHash failed(long memberId, List<String> urls, String reason) {
         return new PeerHash(memberId, urls, null, reason);
-    }
-
-    /** Returns the hashes by member. All are of the requested revision, which etcd 3.5 may not repeat. */
-    static Map<Long, Blame.Hash> byMember(long ownId, HashRecord own, List<PeerHash> peers) {
-        Map<Long, Blame.Hash> all = new TreeMap<>();
-        all.put(ownId, new Blame.Hash(own.hashRevision(), own.compactRevision(), own.hash()));
-        for (PeerHash peer : peers) {
-            if (peer.hash != null) {
-                all.put(
-                        peer.memberId,
-                        new Blame.Hash(own.hashRevision(), peer.hash.compactRevision(), peer.hash.hash()));
-            }
-        }
-        return all;
     }
 
     String id() {

@@ -1,18 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.corruption;
 
+import dev.quorate.api.problem.Blame;
 import dev.quorate.log.Logs;
 import dev.quorate.schema.HashRecord;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
 
-/**
- * Hashes the keys of all members at the current revision of the leader. A difference proves corruption only where both
- * members have compacted the same revisions.
- */
+/** Hashes the keys of all members at the current revision of the leader. */
 @API(status = API.Status.INTERNAL)
 public final class PeriodicCheck {
     private static final Logger LOG = Logs.of(PeriodicCheck.class);
@@ -37,40 +34,39 @@ public final class PeriodicCheck {
      */
     public CompletableFuture<Void> run(HashJudge judge) {
         return hashes.own()
-                .thenCompose(first -> hashes.ofPeers(first.hashRevision())
-                        .thenCompose(peers -> linearizableRead
-                                .get()
-                                .thenCompose(confirmed -> hashes.own())
-                                .thenCompose(second -> judge.judge(
-                                        PeerHash.byMember(hashes.memberId(), first, peers),
-                                        isSuspect(first, second, peers)))));
+                .thenCompose(first -> HashRound.ask(hashes, first))
+                .thenCompose(round -> linearizableRead
+                        .get()
+                        .thenCompose(confirmed -> hashes.own())
+                        .thenCompose(second -> judge.judge(round.byMember(), isSuspect(round, second))));
     }
 
     /** Returns whether the leader's hash has changed, or a follower is ahead of it. Neither shows which is wrong. */
-    private static boolean isSuspect(HashRecord first, HashRecord second, List<PeerHash> peers) {
-        boolean suspect = false;
-        if (first.hash() != second.hash()
-                && first.hashRevision() == second.hashRevision()
-                && first.compactRevision() == second.compactRevision()) {
+    private static boolean isSuspect(HashRound round, HashRecord second) {
+        Blame.Hash first = round.own();
+        Blame.Hash again = new Blame.Hash(second.hashRevision(), second.compactRevision(), second.hash(), false);
+        boolean suspect = first.contradicts(again);
+        if (suspect) {
             LOG.atWarn()
-                    .addKeyValue("revision-1", first.hashRevision())
+                    .addKeyValue("revision-1", first.revision())
                     .addKeyValue("compact-revision-1", first.compactRevision())
-                    .addKeyValue("hash-1", Integer.toUnsignedLong(first.hash()))
+                    .addKeyValue("hash-1", Integer.toUnsignedLong(first.value()))
                     .addKeyValue("revision-2", second.hashRevision())
                     .addKeyValue("compact-revision-2", second.compactRevision())
                     .addKeyValue("hash-2", Integer.toUnsignedLong(second.hash()))
                     .log("found hash mismatch");
-            suspect = true;
         }
-        int checked = 0;
-        for (PeerHash peer : peers) {
+        for (PeerHash peer : round.peers()) {
             HashRecord theirs = peer.hash();
-            if (theirs != null) {
-                checked++;
-                suspect |= isAhead(first, second, peer, theirs);
-            }
+            suspect |= theirs != null && isAhead(round, second, peer, theirs);
         }
-        LOG.atInfo().addKeyValue("number-of-peers-checked", checked).log("finished peer corruption check");
+        if (round.compared() == 0) {
+            LOG.atWarn().log("skipped peer corruption check; no peer gave a comparable hash");
+        } else {
+            LOG.atInfo()
+                    .addKeyValue("number-of-peers-checked", round.compared())
+                    .log("finished peer corruption check");
+        }
         return suspect;
     }
 
@@ -78,7 +74,7 @@ public final class PeriodicCheck {
      * Logs how the response of a follower contradicts the leader, and returns whether it is ahead. The response was
      * created between the two hashes of the leader.
      */
-    private static boolean isAhead(HashRecord first, HashRecord second, PeerHash peer, HashRecord theirs) {
+    private static boolean isAhead(HashRound round, HashRecord second, PeerHash peer, HashRecord theirs) {
         boolean ahead = false;
         if (theirs.revision() > second.revision()) {
             LOG.atWarn()
@@ -96,10 +92,11 @@ public final class PeriodicCheck {
                     .log("compact revision from follower must be less than or equal to leader's");
             ahead = true;
         }
-        if (theirs.compactRevision() == first.compactRevision() && theirs.hash() != first.hash()) {
+        if (round.differs(peer)) {
+            Blame.Hash first = round.own();
             LOG.atWarn()
                     .addKeyValue("leader-compact-revision", first.compactRevision())
-                    .addKeyValue("leader-hash", Integer.toUnsignedLong(first.hash()))
+                    .addKeyValue("leader-hash", Integer.toUnsignedLong(first.value()))
                     .addKeyValue("follower-compact-revision", theirs.compactRevision())
                     .addKeyValue("follower-hash", Integer.toUnsignedLong(theirs.hash()))
                     .addKeyValue("follower-peer-id", peer.id())

@@ -39,7 +39,13 @@ public final class HashVotes {
     private long epochRevision; // at or after that epoch
 
     /** A member's response. Its hashes up to the stale revision may be those of its former data. */
-    public record Witness(DataOrigin origin, long staleRevision) {}
+    public record Witness(DataOrigin origin, long staleRevision) {
+        /** Only the hash of a compaction outlasts a snapshot, and its compact revision is before its revision. */
+        boolean isStale(Blame.Hash hash) {
+            return staleRevision == Long.MAX_VALUE
+                    || (hash.revision() <= staleRevision && hash.compactRevision() < hash.revision());
+        }
+    }
 
     HashVotes(
             WriteComparison.Cluster cluster,
@@ -119,8 +125,7 @@ public final class HashVotes {
         before.forEach((id, first) -> {
             Witness last = after.getOrDefault(id, first);
             boolean replaced = last.origin().snapshotIndex() != first.origin().snapshotIndex();
-            current.computeIfPresent(
-                    id, (same, hash) -> replaced || hash.revision() <= last.staleRevision() ? null : hash);
+            current.computeIfPresent(id, (same, hash) -> replaced || last.isStale(hash) ? null : hash);
         });
         ComparisonRecord record = keeper.current();
         Map<Long, Long> lifted = record.rulings.values().stream()

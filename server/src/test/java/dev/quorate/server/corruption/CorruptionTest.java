@@ -27,6 +27,7 @@ class CorruptionTest {
     private final List<Long> alarms = new ArrayList<>();
     private final List<HashRecord> compactions = new ArrayList<>();
     private final List<Long> asked = new ArrayList<>();
+    private boolean hasKeys = true;
     private final MemberHashes hashes = new MemberHashes() {
         @Override
         public long memberId() {
@@ -36,6 +37,11 @@ class CorruptionTest {
         @Override
         public CompletableFuture<HashRecord> own() {
             return CompletableFuture.completedFuture(own.size() > 1 ? own.remove() : own.element());
+        }
+
+        @Override
+        public boolean hasKeysAt(long revision) {
+            return hasKeys;
         }
 
         @Override
@@ -69,6 +75,11 @@ class CorruptionTest {
 
     private void peer(long id, HashRecord hash) {
         peers.computeIfAbsent(id, first -> new TreeMap<>()).put(hash.hashRevision(), hash);
+    }
+
+    /** Sets the answer for the revision 0. */
+    private void latest(long id, HashRecord hash) {
+        peers.computeIfAbsent(id, first -> new TreeMap<>()).put(0L, hash);
     }
 
     private boolean initial() {
@@ -142,6 +153,61 @@ class CorruptionTest {
         peer(2, hash(10, GOOD, 4));
         peer(3, hash(10, GOOD, 4));
         assertThat(periodic()).containsExactly(1L);
+    }
+
+    @Test
+    void noCheckTrustsADifferenceAtARevisionWithoutKeys() {
+        hasKeys = false;
+        compactions.add(hash(10, GOOD, 4));
+        own.add(hash(10, GOOD, 4));
+        own.add(hash(10, BAD, 4));
+        peer(2, hash(10, GOOD, 4));
+        peer(3, hash(10, BAD, 4));
+        assertThat(periodic()).isEmpty();
+        assertThat(initial()).isTrue();
+        assertThat(compaction()).isEmpty();
+
+        hasKeys = true;
+        assertThat(compaction()).as("the compaction has not passed").containsExactly(3L);
+    }
+
+    @Test
+    void aStoreThatWasNeverCompactedHasOneHashAlsoWithoutKeys() {
+        hasKeys = false;
+        own.add(hash(10, GOOD, -1));
+        peer(2, hash(10, BAD, -1));
+        assertThat(periodic()).containsExactly(0L);
+    }
+
+    @Test
+    void aFullyCompactedStoreIsComparedByItsStoredRows() {
+        own.add(hash(10, BAD, 10));
+        for (long id = 2; id <= 3; id++) {
+            peer(id, hash(10, GOOD, 4)); // from before the compaction
+            latest(id, hash(10, GOOD, 10));
+        }
+        assertThat(periodic()).containsExactly(1L);
+        assertThat(asked).containsExactly(0L);
+        assertThat(initial()).isFalse();
+    }
+
+    @Test
+    void aPeerThatHasMovedOnFromAFullyCompactedStoreIsNotBlamed() {
+        own.add(hash(10, GOOD, 10));
+        own.add(hash(11, BAD, 10));
+        latest(2, hash(10, GOOD, 10));
+        latest(3, hash(11, BAD, 10));
+        latest(4, new HashRecord(11, BAD, 10, 0)); // etcd 3.5
+        assertThat(periodic()).isEmpty();
+    }
+
+    @Test
+    void asksForTheRevisionIfAllPeersHaveMovedOnFromAFullyCompactedStore() {
+        own.add(hash(10, BAD, 10));
+        latest(2, hash(11, GOOD, 10));
+        peer(2, new HashRecord(11, GOOD, 10, 10)); // has restarted since the compaction
+        assertThat(initial()).isFalse();
+        assertThat(asked).containsExactly(0L, 10L);
     }
 
     @Test

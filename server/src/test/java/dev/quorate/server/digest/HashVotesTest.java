@@ -109,7 +109,7 @@ class HashVotesTest {
     }
 
     private Map<Long, Blame.Hash> hashes() {
-        return nodes.stream().collect(Collectors.toMap(one -> one.id, one -> new Blame.Hash(index, 0, one.hash)));
+        return nodes.stream().collect(Collectors.toMap(one -> one.id, one -> new Blame.Hash(index, 0, one.hash, true)));
     }
 
     private Map<Long, HashVotes.Witness> witnesses() {
@@ -172,9 +172,21 @@ class HashVotesTest {
         assertThat(check()).containsExactly(3L);
     }
 
+    @Test
+    void onlyTheHashOfACompactionIsOfTheDataBeforeASnapshot() {
+        cluster(0, 0, 0);
+        nodes.forEach(Node::start);
+        node(3).comparison.quarantine().installing(5);
+        for (long compacted : List.of(4L, 5L)) {
+            Blame.Hash good = new Blame.Hash(5, compacted, 0, true);
+            Map<Long, Blame.Hash> all = Map.of(1L, good, 2L, good, 3L, new Blame.Hash(5, compacted, 9, true));
+            assertThat(alarms(witnesses(), all)).isEqualTo(compacted == 5 ? List.of(3L) : List.of());
+        }
+    }
+
     /** Checks the hashes of a compaction that lies before any wrong row. */
     private void checkCompaction(long revision) {
-        Blame.Hash hash = new Blame.Hash(revision, 0, 0);
+        Blame.Hash hash = new Blame.Hash(revision, 0, 0, true);
         assertThat(alarms(witnesses(), Map.of(1L, hash, 2L, hash, 3L, hash))).isEmpty();
     }
 

@@ -93,6 +93,29 @@ class OutvotedMemberTest extends EmbeddedNodes {
     }
 
     @Test
+    void doctorAndTheChecksFindTheWrongValueOfAFullyCompactedStore() {
+        start(false);
+        succeeds(odd.url, "put b c");
+        succeeds(odd.url, "compact --physical " + odd.status().header().revision());
+        odd.stop();
+        odd.launch().member(); // without the hash of that compaction, which its peers still have
+        Conditions.retry("a finding", () -> run(good.url, "doctor").out(), out -> out.contains("problem [hashes] m1"));
+
+        odd.stop();
+        odd.settings.put("feature-gates", "InitialCorruptCheck=true");
+        assertThatThrownBy(() -> odd.launch().member()).hasMessageContaining("found data inconsistency with peers");
+        odd.stop();
+        odd.settings.remove("feature-gates");
+        odd.settings.put("corrupt-check-time", "1s");
+        odd.launch().member();
+        id = Long.toHexString(odd.status().header().memberId());
+        Conditions.await("the alarm", () -> {
+            run(good.url + "," + third.url, "move-leader " + id);
+            return run(good.url, "alarm list").out().contains("CORRUPT");
+        });
+    }
+
+    @Test
     void givesNoSnapshotAndIsNoSurvivorUntilItsVerdictIsLifted() {
         outvote(false);
         Path file = work.resolve("saved.db");

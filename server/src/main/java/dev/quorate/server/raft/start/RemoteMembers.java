@@ -290,6 +290,11 @@ final class RemoteMembers {
         }
 
         @Override
+        public boolean hasKeysAt(long revision) {
+            return restored.state().store().hasKeysAt(revision);
+        }
+
+        @Override
         public CompletableFuture<List<PeerHash>> ofPeers(long revision) {
             return CompletableFuture.completedFuture(peers.stream()
                     .map(peer -> hash(peer, identity.clusterId(), revision))
