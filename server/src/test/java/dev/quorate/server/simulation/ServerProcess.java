@@ -16,6 +16,7 @@ import dev.quorate.raft.simulation.SimulatedProcess;
 import dev.quorate.raft.simulation.SimulatedWorker;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.Message;
+import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.PeerTransport;
 import dev.quorate.raft.spi.PeerTransport.Receiver;
 import dev.quorate.raft.spi.PeerTransport.SnapshotState;
@@ -61,6 +62,7 @@ final class ServerProcess extends SimulatedProcess {
     private boolean published;
     private boolean removed;
     private boolean replacing;
+    private long starved; // the follower that gets no entries from this process
     private int pooled; // number of running pool tasks
 
     ServerProcess(ServerMember host, ServerWorld world) {
@@ -165,7 +167,9 @@ final class ServerProcess extends SimulatedProcess {
 
         @Override
         public void send(List<Message> messages) {
-            network.send(messages);
+            network.send(messages.stream()
+                    .filter(message -> message.to() != starved || message.type() != MessageType.APPEND)
+                    .toList());
         }
 
         @Override
@@ -182,6 +186,11 @@ final class ServerProcess extends SimulatedProcess {
         public void close() {
             network.close();
         }
+    }
+
+    /** Drops the entries for a follower, which still gets heartbeats and calls; 0 for none. */
+    void withholdEntries(long follower) {
+        starved = follower;
     }
 
     ServerMember host() {

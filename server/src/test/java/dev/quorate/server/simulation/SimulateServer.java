@@ -41,6 +41,11 @@ public final class SimulateServer {
                 return members.run(events);
             }
         }
+        if (profile.equals("corrupt") && seed % 8 == 0) {
+            try (CompactedStores stores = new CompactedStores(seed)) {
+                return stores.run();
+            }
+        }
         if (profile.equals("corrupt")) {
             try (CorruptMembers members = new CorruptMembers(seed)) {
                 return members.run();
