@@ -412,15 +412,12 @@ final class CorruptMembers implements AutoCloseable {
 
     /** Waits until all members have caught up. Replaces those that are reported to wait for a snapshot. */
     private ServerProcess awaitLeader() {
-        operator.await(
-                "each member catches up, or a problem says that it waits",
-                () -> world.agrees() || !waiting().isEmpty());
-        List<ServerMember> waiting = waiting();
+        List<ServerMember> waiting = operator.awaitCatchUp();
         if (!waiting.isEmpty()) {
             tally.count(Rule.FOLLOWER_WAITS);
             waiting.forEach(operator::stop);
             abandoned |= having(kept).isEmpty();
-            if (!abandoned) {
+            if (having(kept).stream().anyMatch(one -> one.member().quarantine().maySend())) {
                 leadWithKeptData();
             }
             replace(waiting);
@@ -428,20 +425,12 @@ final class CorruptMembers implements AutoCloseable {
         return world.awaitLeader();
     }
 
-    private List<ServerMember> waiting() {
-        return running().stream()
-                .filter(one -> running().stream()
-                        .anyMatch(leader -> leader.status().isLeader()
-                                && one.status().lastIndex() < leader.status().commitIndex()
-                                && ManualOperator.subjects(leader, ProblemCode.HASHES_NO_SOURCE)
-                                        .contains(one.memberId())))
-                .map(ServerProcess::host)
-                .toList();
-    }
-
     private void leadWithKeptData() {
         operator.await("the chosen side can lead", () -> {
-            moveLeader(having(kept).get(0));
+            having(kept).stream()
+                    .filter(one -> one.member().quarantine().maySend())
+                    .findFirst()
+                    .ifPresent(this::moveLeader);
             return WrongValue.of(awaitLeader()).equals(kept);
         });
     }

@@ -112,6 +112,28 @@ final class ManualOperator {
         member.crash(world);
     }
 
+    /** Waits until all members have caught up, or some wait for a snapshot. Returns those. */
+    List<ServerMember> awaitCatchUp() {
+        await(
+                "each member catches up, or a problem says that it waits",
+                () -> world.agrees() || !waiting(world).isEmpty());
+        return waiting(world);
+    }
+
+    /** Returns the followers for which a leader reports a wait that no change of the leader will end by itself. */
+    static List<ServerMember> waiting(ServerSimulation world) {
+        List<ServerProcess> running = world.others(null);
+        return running.stream()
+                .filter(one -> running.stream()
+                        .anyMatch(leader -> leader.status().isLeader()
+                                && one.status().lastIndex() < leader.status().commitIndex()
+                                && leader.member().quarantine().maySend()
+                                && subjects(leader, ProblemCode.HASHES_NO_SOURCE)
+                                        .contains(one.memberId())))
+                .map(ServerProcess::host)
+                .toList();
+    }
+
     static Set<Long> subjects(ServerProcess one, ProblemCode code) {
         return one.problems().stream()
                 .filter(problem -> problem.isCurrent() && code.is(problem))

@@ -51,7 +51,7 @@ final class OutvotedMembers implements AutoCloseable {
     String run(int events) {
         plant();
         for (int step = 0; step < events / STEP_EVENTS; step++) {
-            world.awaitLeader();
+            awaitLeader();
             switch (world.dice(7)) {
                 case 0 ->
                     running().stream()
@@ -60,7 +60,7 @@ final class OutvotedMembers implements AutoCloseable {
                 case 1 -> missEntries(any().host()).resume();
                 case 2 -> replace(any());
                 case 3, 4 -> leaveOnlyAWrongLeader();
-                case 5 -> world.awaitLeader().services().maintenance().moveLeader(any().memberId());
+                case 5 -> awaitLeader().services().maintenance().moveLeader(any().memberId());
                 default -> world.steps(STEP_EVENTS / 10);
             }
             differAgain();
@@ -75,7 +75,7 @@ final class OutvotedMembers implements AutoCloseable {
     private void plant() {
         world.pass(1_000);
         running().forEach(one -> one.crashIn(0));
-        ServerProcess victim = world.dice(2) == 0 ? world.awaitLeader() : any();
+        ServerProcess victim = world.dice(2) == 0 ? awaitLeader() : any();
         ServerMember away = world.anyOther(victim).host();
         if (world.dice(2) == 0) {
             operator.stop(away);
@@ -93,7 +93,7 @@ final class OutvotedMembers implements AutoCloseable {
 
     /** Only wrong copies have this role, so only they write a row. */
     private void differAgain() {
-        world.awaitLeader()
+        awaitLeader()
                 .services()
                 .auth()
                 .roleGrantPermission(
@@ -168,7 +168,7 @@ final class OutvotedMembers implements AutoCloseable {
     /** Replaces the outvoted members. Without a verdict, it keeps the leader's side, and replaces the other. */
     private void remedy() {
         for (int attempt = 0; ; attempt++) {
-            ServerProcess leader = world.awaitLeader();
+            ServerProcess leader = awaitLeader();
             Set<Long> odd = subjects(leader, ProblemCode.HASHES_MINORITY);
             if (odd.isEmpty()) {
                 odd = subjects(leader, ProblemCode.HASHES_DIFFER);
@@ -204,6 +204,18 @@ final class OutvotedMembers implements AutoCloseable {
         wrong.remove(old.memberId());
         operator.write(world.dice(2) * 400);
         operator.add();
+    }
+
+    /** Waits until all members have caught up. Replaces those that wait because no verdict explains a difference. */
+    private ServerProcess awaitLeader() {
+        List<ServerMember> waiting = operator.awaitCatchUp();
+        waiting.forEach(operator::stop);
+        for (ServerMember one : waiting) {
+            operator.remove(one);
+            wrong.remove(one.id());
+        }
+        waiting.forEach(one -> operator.add());
+        return world.awaitLeader();
     }
 
     private void checkCopies() {

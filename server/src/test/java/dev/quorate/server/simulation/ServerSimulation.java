@@ -621,7 +621,12 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
         if (planned != null) {
             await("a planned change fails no request", planned::isIdle);
         }
-        await("all members converge after repair", this::agrees);
+        await(
+                "all members converge after repair",
+                () -> agrees() || (planting && !ManualOperator.waiting(this).isEmpty()));
+        if (!agrees()) {
+            return; // only an operator ends a wait for a snapshot, as in OutvotedMembers
+        }
         int acknowledged = kv.acknowledged();
         for (int i = 0; i < 50 && kv.acknowledged() == acknowledged; i++) {
             kv.put(anyUp(), 0);
