@@ -9,6 +9,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.HoldCalls;
 import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.model.ReleaseRequest;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -119,6 +120,19 @@ class CombinedCallsTest {
         }
         assertThat(release(claim)).containsExactly("release", "revoke");
         assertThat(claim.wasLost()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 1})
+    void aMemberRevokesNoLeaseWhoseKeyHasAnotherCreateRevision(long difference) {
+        Claim claim = lock();
+        KeyValue key = claim.key();
+        HoldCalls member = HoldCalls.servedBy(store.services);
+        assertThat(member.release(new ReleaseRequest(key.key(), key.createRevision() + difference, key.lease())))
+                .isCompleted();
+        assertThat(store.leases).contains(key.lease());
+        assertThat(store.keys).containsKey(key.key());
+        assertThat(release(claim)).containsExactly("release");
     }
 
     @Test

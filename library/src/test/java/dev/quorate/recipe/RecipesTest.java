@@ -218,6 +218,30 @@ class RecipesTest {
         assertThat(store.keys).containsOnlyKeys(key(2), key(3));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDelayedCancelledCallLeavesTheKeyOfARetryOnTheSameMember(boolean deletionSent) {
+        Runnable arrive;
+        if (deletionSent) {
+            CompletableFuture<?> cancelled = enter(2);
+            arrive = store.delayNext("txn");
+            cancelled.cancel(false);
+        } else {
+            store.delete(key(1));
+            arrive = store.delayNextAnswer("txn");
+            enter(2).cancel(false);
+        }
+        CompletableFuture<?> retry = enter(2);
+        CompletableFuture<?> third = enter(3);
+        if (deletionSent) {
+            store.delete(key(1));
+        }
+        assertThat(retry).isCompleted();
+        arrive.run();
+        assertThat(third).isNotDone();
+        assertThat(store.keys).containsOnlyKeys(key(2), key(3));
+    }
+
     @Test
     void aCancelledCallThatIsFirstDeletesTheKeyThatItHasCreated() {
         store.delete(key(1));
