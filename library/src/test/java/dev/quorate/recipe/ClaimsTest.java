@@ -69,6 +69,18 @@ class ClaimsTest {
         assertThat(store.revision).isEqualTo(2);
     }
 
+    @Test
+    void aWaiterThatRepeatsItsWriteStillWaits() {
+        Claim first = lock();
+        store.loseNextAnswer("txn");
+        Claim second = lock();
+        store.pass(1000);
+        assertThat(second.entered()).isCompleted();
+        assertThat(second.acquired()).isNotDone();
+        first.release();
+        assertThat(second.isHeld()).isTrue();
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"NO_LEADER", "LEADER_CHANGED", "TIMEOUT", "PROPOSAL_DROPPED", "REQUEST_TOO_MANY_REQUESTS"})
     void repeatsEachCall(EtcdError error) {
@@ -124,6 +136,17 @@ class ClaimsTest {
     }
 
     @Test
+    void reportsALossNineSecondsAfterTheLastRenewal() {
+        Claim claim = lock();
+        store.pass(7000); // the last renewal is sent after 6667 ms
+        store.outage = EtcdError.NO_LEADER;
+        store.pass(8666);
+        assertThat(claim.lost()).isNotDone();
+        store.pass(1);
+        assertThat(claim.lost()).isCompleted();
+    }
+
+    @Test
     void aPauseIsALossBeforeAnyTimerRuns() {
         Claim claim = lock();
         store.jump(9000);
@@ -162,6 +185,16 @@ class ClaimsTest {
         store.pass(3400);
         assertThat(first.lost()).isCompleted();
         assertThat(second.isHeld()).isTrue();
+    }
+
+    @Test
+    void aHolderKeepsReadingItsKey() {
+        Claim claim = lock();
+        store.pass(60_000);
+        store.silent = true;
+        store.delete(claim.key().key());
+        store.pass(3400);
+        assertThat(claim.lost()).isCompleted();
     }
 
     @Test
