@@ -9,6 +9,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.RangeStream;
 import dev.quorate.api.inbound.Services;
@@ -245,6 +246,24 @@ class UserPermissionsTest {
                     .isEqualTo(true);
         }
         assertFails(EtcdError.USER_EMPTY, before.kv().range(RangeRequest.of(SECRET)));
+    }
+
+    @Test
+    void stopsAStreamOfChunksWhenAuthenticationIsEnabled() {
+        member.auth().disable().join();
+        for (int i = 0; i < 30; i++) {
+            member.kv().put(PutRequest.of(Bytes.utf8("many" + i), OWN)).join();
+        }
+        RangeStream chunks = nobody.kv().rangeStream(RangeRequest.of(ALL)).join();
+        assertThat(chunks.next()).isNotNull();
+        member.auth().enable().join();
+        assertThatThrownBy(chunks::next).hasMessage(EtcdError.AUTH_OLD_REVISION.text());
+    }
+
+    @Test
+    void aDelegateRequiresAUserEvenIfTheEffectNamesNoKey() {
+        Delegate delegate = ((Delegate.Source) member.services()).delegateOf(Caller.client("", "", ""));
+        assertFails(EtcdError.USER_EMPTY, delegate.txn(txn(PutRequest.of(SECRET, OWN)), txn()));
     }
 
     @Test
