@@ -176,6 +176,80 @@ class AuthStoreTest {
         assertThat(access("bob", now, range("e", ""), false)).isEqualTo(EtcdError.PERMISSION_DENIED);
     }
 
+    /** Enables authentication, and lets ann read and write from "a" to "f", by two permissions. */
+    private void permitAnn() {
+        enable();
+        apply(new AuthCommand.RoleAdd(READER));
+        apply(grant(PermissionType.READWRITE, A_TO_C));
+        apply(grant(PermissionType.READWRITE, range("c", "f")));
+        apply(new AuthCommand.UserGrantRole(ANN, READER));
+        assertThat(access("ann", revision(), range("a", "f"), true)).isNull();
+    }
+
+    @Test
+    void aRevokedPermissionStaysRevokedAfterAReload() {
+        permitAnn();
+        apply(new AuthCommand.RoleRevokePermission(READER, A_TO_C.key(), A_TO_C.end()));
+        store.reload(engine);
+        assertThat(access("ann", revision(), A_TO_C, false)).isEqualTo(EtcdError.PERMISSION_DENIED);
+        assertThat(access("ann", revision(), range("c", "f"), true)).isNull();
+    }
+
+    @Test
+    void aRevokedRoleStaysRevokedAfterAReload() {
+        permitAnn();
+        long before = revision();
+        apply(new AuthCommand.UserRevokeRole(ANN, READER));
+        store.reload(engine);
+        assertThat(access("ann", before, A_TO_C, false)).isEqualTo(EtcdError.AUTH_OLD_REVISION);
+        assertThat(access("ann", revision(), A_TO_C, false)).isEqualTo(EtcdError.PERMISSION_DENIED);
+    }
+
+    @Test
+    void grantingARangeAgainReplacesItsPermission() {
+        permitAnn();
+        for (KeyRange range : List.of(A_TO_C, range("c", "f"))) {
+            apply(grant(PermissionType.READ, range));
+            assertThat(access("ann", revision(), range, true)).isEqualTo(EtcdError.PERMISSION_DENIED);
+            assertThat(access("ann", revision(), range, false)).isNull();
+        }
+    }
+
+    @Test
+    void addingARoleAgainKeepsItsPermissions() {
+        permitAnn();
+        assertThat(apply(new AuthCommand.RoleAdd(READER))).isEqualTo(EtcdError.ROLE_ALREADY_EXIST);
+        assertThat(access("ann", revision(), A_TO_C, true)).isNull();
+    }
+
+    @Test
+    void aDeletedRoleStaysDeletedAfterAReload() {
+        permitAnn();
+        apply(new AuthCommand.RoleDelete(READER));
+        store.reload(engine);
+        assertThat(store.state().roles()).isEmpty();
+    }
+
+    @Test
+    void aNewPasswordIsStoredAndOutdatesEarlierLogins() {
+        permitAnn();
+        long before = revision();
+        apply(new AuthCommand.UserChangePassword(ANN, Bytes.EMPTY, Bytes.utf8("bmV3")));
+        assertThat(UserRecord.decode(row(Buckets.AUTH_USERS, ANN)).password()).isEqualTo(Bytes.utf8("new"));
+        assertThat(access("ann", before, A_TO_C, false)).isEqualTo(EtcdError.AUTH_OLD_REVISION);
+    }
+
+    @Test
+    void raisesItsRevisionAndRevokesTheTokensBelowIt() {
+        WriteBatch batch = new WriteBatch();
+        store.raiseRevision(100, batch);
+        engine.write(batch, engine.durableMark());
+        assertThat(revision()).isEqualTo(100);
+        store.revokeBelow(100);
+        assertThat(store.isRevoked(99)).isTrue();
+        assertThat(store.isRevoked(100)).isFalse();
+    }
+
     private String logIn(Bytes user, long index, long nowNanos) {
         return store.authenticate(new Command.Authenticate(user, Bytes.EMPTY, Bytes.utf8("abc")), index, nowNanos);
     }
@@ -197,6 +271,17 @@ class AuthStoreTest {
         assertThat(logIn(ANN, 7, 0)).isEqualTo("abc.6");
         assertThat(store.tokens().use("abc.6", 0)).isEqualTo("ann");
         assertThat(store.tokens().use("abc.7", 0)).isNull();
+    }
+
+    @Test
+    void theLoggedHashOfATokenIsNoToken() {
+        SimpleTokens tokens = new SimpleTokens(SECOND, 3, true);
+        tokens.acceptLoginsAfter(0);
+        String logged = tokens.logged("secret") + ".6";
+        tokens.add(logged, ANN, 7, 0);
+        assertThat(tokens.use("secret.6", 0)).isEqualTo("ann");
+        assertThat(tokens.use("other.6", 0)).isNull();
+        assertThat(tokens.use(logged, 0)).isNull();
     }
 
     @Test

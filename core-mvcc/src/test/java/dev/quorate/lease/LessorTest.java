@@ -204,6 +204,60 @@ class LessorTest {
     }
 
     @Test
+    void restoreReplacesTheAttachmentsAndTheCheckpoints() {
+        lessor.grant(9, 1000, START);
+        lessor.attach(9, Bytes.utf8("k"));
+        lessor.restore(List.of(new LeaseRecord(1, 1000, 600), new LeaseRecord(2, 10, 0), new LeaseRecord(9, 1000, 0)));
+        assertThat(lessor.leaseOf(Bytes.utf8("k"))).isZero();
+        assertThat(lessor.hasCheckpoints()).isTrue();
+        assertThat(lessor.withCheckpoints(10)).containsExactly(1L);
+        lessor.revoke(9);
+        assertThat(lessor.hasCheckpoints()).isTrue();
+        lessor.revoke(1);
+        assertThat(lessor.hasCheckpoints()).isFalse();
+    }
+
+    @Test
+    void extensionDelaysEachExpiryUpToTheFullTtl() {
+        lessor.grant(1, 10, START);
+        assertThat(lessor.extend(START, SECOND)).isZero();
+        lessor.promote(START, 0);
+        lessor.grant(2, 10, at(7));
+        assertThat(lessor.extend(at(8), 5 * SECOND)).isEqualTo(2);
+        assertExpiresAt(15, 1);
+        assertExpiresAt(18, 2);
+    }
+
+    @Test
+    void renewalFromASharedLogRestartsAnOverdueLease() {
+        lessor.grant(1, 10, START);
+        assertThat(lessor.restart(1, START)).isTrue();
+        assertThat(lessor.expired(at(20), 500, Integer.MAX_VALUE).ids()).isEmpty();
+        lessor.promote(at(20), 0);
+        assertThat(lessor.restart(1, at(35))).isTrue();
+        assertThat(lessor.restart(2, at(35))).isFalse();
+        assertExpiresAt(45, 1);
+    }
+
+    @Test
+    void prolongingStartsTheExpiriesAndNeverShortensThem() {
+        lessor.grant(1, 10, START);
+        lessor.grant(2, 30, START);
+        lessor.prolong(START, (id, ttlSeconds) -> ttlSeconds * 500);
+        lessor.prolong(at(1), (id, ttlSeconds) -> 8000);
+        assertExpiresAt(9, 1);
+        assertExpiresAt(15, 2);
+    }
+
+    /** Checks that a lease is the next one to expire, and revokes it. */
+    private void assertExpiresAt(double seconds, long id) {
+        assertThat(lessor.expired(at(seconds) - 1, 500, Integer.MAX_VALUE).ids())
+                .isEmpty();
+        assertThat(lessor.expired(at(seconds), 500, Integer.MAX_VALUE).ids()).containsExactly(id);
+        lessor.revoke(id);
+    }
+
+    @Test
     void newLeaderSpreadsSimultaneousExpiries() {
         for (int id = 1; id <= 4000; id++) {
             lessor.grant(id, 60, START);
