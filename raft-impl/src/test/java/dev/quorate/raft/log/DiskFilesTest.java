@@ -57,6 +57,27 @@ class DiskFilesTest {
     }
 
     @Test
+    void continuesAShortWriteWhereItEnded() throws IOException {
+        DiskFiles files = new DiskFiles(folder, false, "Linux", (file, options) -> {
+            FileChannel opened = FileChannel.open(file, options);
+            return new LargeBlockChannel(opened) {
+                @Override
+                public int write(ByteBuffer source, long position) throws IOException {
+                    byte[] part = new byte[512];
+                    source.get(part);
+                    return opened.write(ByteBuffer.wrap(part), position);
+                }
+            };
+        });
+        try (LogFile file = files.create("a", SIZE)) {
+            file.write(LogFiles.ALIGNMENT, block());
+        }
+        byte[] expected = new byte[SIZE];
+        block().get(expected, LogFiles.ALIGNMENT, LogFiles.ALIGNMENT);
+        assertThat(folder.resolve("a")).hasBinaryContent(expected);
+    }
+
+    @Test
     void usesNoDirectIoOnOtherSystemsThanLinux() throws IOException {
         List<OpenOption> used = new ArrayList<>();
         DiskFiles files = new DiskFiles(folder, true, "Mac OS X", (file, options) -> {

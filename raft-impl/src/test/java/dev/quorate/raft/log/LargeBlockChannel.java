@@ -13,7 +13,7 @@ import java.nio.channels.WritableByteChannel;
  * A file that was opened with {@code DIRECT} on a file system with blocks of 1 MiB. It can be opened, but smaller reads
  * and writes fail, as in the JDK.
  */
-final class LargeBlockChannel extends FileChannel {
+class LargeBlockChannel extends FileChannel {
     private static final int BLOCK = 1 << 20;
 
     private final FileChannel file;

@@ -12,7 +12,9 @@ import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.SnapshotMark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -164,6 +166,20 @@ class WalCutTest {
     }
 
     @Test
+    void staysReadableIfARepairEndsBeforeTheTruncation() throws IOException {
+        byte[] data = disk.read(write(2));
+        Arrays.fill(data, 8192 + 512, 8192 + 1024, (byte) 0);
+        disk.write(FIRST, data);
+        LogFiles withoutTruncation = (LogFiles) Proxy.newProxyInstance(
+                LogFiles.class.getClassLoader(),
+                new Class<?>[] {LogFiles.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("truncate") ? null : method.invoke(disk, arguments));
+        Wal.open(OPTIONS, withoutTruncation, disk, read()).close();
+        assertContinues(2);
+    }
+
+    @Test
     void acceptsAFileThatARepairHasTruncated() throws IOException {
         disk.copy(write(2), FIRST + ".broken", SEGMENT_BYTES);
         disk.truncate(FIRST, 8192);
@@ -197,6 +213,15 @@ class WalCutTest {
         assertContinues(missingBytes == 0 ? 2 : 1);
     }
 
+    /** Its last block holds acknowledged records, which a torn write could destroy. */
+    @Test
+    void neverContinuesInAFileOfEtcd() throws IOException {
+        writeForeign(false, 100);
+        disk.write(FIRST, Arrays.copyOf(disk.read(FIRST), SEGMENT_BYTES));
+        assertContinues(2);
+        assertThat(disk.list()).containsExactly(FIRST, new WalSegment(1, 3).name());
+    }
+
     @Test
     void knowsTheSizesOfEarlierReleases() throws IOException {
         writeForeign(true, 5 << 20); // has grown past 8 MiB
@@ -213,5 +238,28 @@ class WalCutTest {
         data[8192 + 3] ^= 4;
         disk.write(FIRST, data);
         assertThatThrownBy(this::read).hasMessageContaining("offset 8192: a record has the invalid length");
+    }
+
+    @Test
+    void refusesGarbageWhoseLengthReachesTheZeroesOfTheLastBatch() throws IOException {
+        byte[] data = disk.read(write(2));
+        ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN).putLong(8192, 4000);
+        Arrays.fill(data, 8192 + 8, 8192 + 64, (byte) 0xFF);
+        disk.write(FIRST, data);
+        assertThatThrownBy(this::read).isInstanceOf(WalDamagedException.class).hasMessageContaining("offset 8192");
+    }
+
+    /** No CRC covers the type of a record, and the data of a padding record is ignored. */
+    @Test
+    void takesNoEntryForPadding() throws IOException {
+        try (Wal wal = Wal.create(OPTIONS, disk, disk, 1, 2)) {
+            wal.append(List.of(entry(1, 10)), new HardState(1, 1, 0));
+            wal.append(List.of(entry(2, 10)), new HardState(1, 1, 0));
+        }
+        byte[] data = disk.read(FIRST);
+        assertThat(data[8192 + 9]).isEqualTo((byte) RecordBuffer.TYPE_ENTRY);
+        data[8192 + 9] = RecordBuffer.TYPE_CRC;
+        disk.write(FIRST, data);
+        assertThatThrownBy(this::read).isInstanceOf(WalDamagedException.class).hasMessageContaining("CRC mismatch");
     }
 }

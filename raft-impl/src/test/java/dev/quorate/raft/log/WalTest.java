@@ -94,6 +94,17 @@ class WalTest {
     }
 
     @Test
+    void restoresTheTypeOfEachEntry() {
+        List<Entry> entries = Stream.of(EntryType.values())
+                .map(type -> new Entry(2, type.ordinal() + 1, type, Bytes.utf8("data")))
+                .toList();
+        try (Wal wal = Wal.create(options(), 7, 8)) {
+            wal.append(entries, new HardState(2, 7, entries.size()));
+        }
+        assertThat(Wal.read(files).orElseThrow().entries()).isEqualTo(entries);
+    }
+
+    @Test
     void continuesInTheSameFileAfterARestart() throws IOException {
         try (Wal wal = Wal.create(options(), 7, 8)) {
             wal.append(entries(1, 10), new HardState(2, 7, 9));
@@ -418,6 +429,21 @@ class WalTest {
     }
 
     @Test
+    void deletesNoFileIfItRetainsAll() throws IOException {
+        Path snaps = folder.resolve("snap");
+        WalOptions all = new WalOptions(
+                files, snaps, SEGMENT_BYTES, WalOptions.Retention.ALL, true, () -> Bytes.EMPTY, Wal.Observer.NONE);
+        try (Wal wal = Wal.create(all, 7, 8)) {
+            SnapshotMark mark = new SnapshotMark(fill(wal, 3), 2, THREE);
+            wal.snapshot(mark);
+            wal.release(mark.index());
+            wal.awaitDeletions();
+            assertThat(snaps.resolve(SnapFile.name(mark))).exists();
+        }
+        assertThat(segments()).hasSize(3);
+    }
+
+    @Test
     void keepsTheNewestSnapshotFiles() throws IOException {
         try (Wal wal = Wal.create(options(), 7, 8)) {
             wal.append(entries(1, 10), new HardState(2, 7, 10));
@@ -462,6 +488,15 @@ class WalTest {
         content = Wal.read(files).orElseThrow();
         assertThat(content.snapshot().index()).isEqualTo(90);
         assertThat(content.entries()).extracting(Entry::index).containsExactly(91L, 92L, 93L);
+    }
+
+    @Test
+    void keepsItsVoteWhenItReceivesASnapshotOfTheSameTerm() {
+        try (Wal wal = Wal.create(options(), 7, 8)) {
+            wal.append(entries(1, 10), new HardState(2, 9, 5));
+            wal.install(snapshot(90, 2));
+        }
+        assertThat(Wal.read(files).orElseThrow().state()).isEqualTo(new HardState(2, 9, 90));
     }
 
     @Test
@@ -515,6 +550,27 @@ class WalTest {
             assertThat(content.entries().get(0).index()).isEqualTo(0x10001);
             assertThat(content.lastIndex()).isEqualTo(next - 1);
         }
+    }
+
+    @Test
+    void refusesTheGapThatAnUnusableSnapshotLeaves() {
+        try (Wal wal = Wal.create(options(), 7, 8)) {
+            wal.append(entries(1, 10), new HardState(2, 7, 9));
+            wal.install(snapshot(90, 2));
+            wal.append(entries(91, 3), new HardState(2, 7, 93));
+        }
+        assertThatThrownBy(() -> Wal.read(files, mark -> mark.index() != 90))
+                .isInstanceOf(WalDamagedException.class)
+                .hasMessageContaining("entries begin at 91");
+    }
+
+    @Test
+    void keepsEntriesThatBeginDirectlyAfterALaterSnapshotRecord() {
+        SnapshotMark mark = snapshot(7, 2).mark();
+        WalEntries log = new WalEntries(mark, 0, 0);
+        entries(8, 3).forEach(entry -> log.add(entry, "file"));
+        log.addSnapshot(mark);
+        assertThat(log.afterSnapshot()).isEqualTo(entries(8, 3));
     }
 
     @Test
