@@ -9,6 +9,7 @@ import dev.quorate.raft.log.LogFiles.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -17,6 +18,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +109,20 @@ class DiskFilesTest {
                     .hasMessageContaining("locked by another process");
         }
         files.open("a").close();
+    }
+
+    @Test
+    void rejectsAFileThatAnotherProcessHasLocked() {
+        DiskFiles files = new DiskFiles(folder, false, "Linux", (file, options) -> {
+            FileChannel opened = FileChannel.open(file, options);
+            return new LargeBlockChannel(opened) {
+                @Override
+                public @Nullable FileLock tryLock(long position, long size, boolean shared) {
+                    return null; // a lock of this JVM causes an exception instead
+                }
+            };
+        });
+        assertThatThrownBy(() -> files.create("a", SIZE)).hasMessageContaining("locked by another process");
     }
 
     /** The opener accepts direct I/O and ignores it, so that both ways of writing run on each file system. */

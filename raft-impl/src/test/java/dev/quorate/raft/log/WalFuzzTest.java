@@ -79,6 +79,12 @@ class WalFuzzTest {
     }
 
     @Test
+    void takesNoDamagedRecordThatEndsWithItsSectorForATornWrite() throws IOException {
+        List<Entry> entries = List.of(new Entry(2, 1, EntryType.NORMAL, Bytes.utf8("x".repeat(481))));
+        flipEachBit(entries, new HardState(2, 0x8e9e05c52164694dL, 1), 100, 101);
+    }
+
+    @Test
     void takesNoRecordWithACorrectCrcForATornWrite() throws IOException {
         List<Entry> entries = List.of(new Entry(2, 1, EntryType.NORMAL, Bytes.wrap(new byte[2000])));
         HardState state = new HardState(2, 0x8e9e05c52164694dL, 1);
