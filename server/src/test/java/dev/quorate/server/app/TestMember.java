@@ -71,6 +71,9 @@ public final class TestMember implements AutoCloseable {
     /** Added to the size on disk, until a flush. */
     public volatile long unflushedBytes;
 
+    /** Limits the durable mark, until a flush. */
+    public volatile long durableMarkMax = Long.MAX_VALUE;
+
     /** Runs inside each defragmentation, before it frees space. */
     public volatile Runnable duringDefragmentation = () -> {};
 
@@ -118,6 +121,9 @@ public final class TestMember implements AutoCloseable {
         if (method.getName().equals("flush")) {
             flushesOnPool.add(onPool.get());
             unflushedBytes = 0;
+            durableMarkMax = Long.MAX_VALUE;
+        } else if (method.getName().equals("durableMark")) {
+            return Math.min(rows.durableMark(), durableMarkMax);
         } else if (method.getName().equals("compact")) {
             duringDefragmentation.run();
             unusedBytes = pinnedBytes;

@@ -12,6 +12,21 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ApplierTest {
+    /** Raft releases its log up to the durable index. */
+    @Test
+    void reportsAnEntryAsDurableOnlyAfterAFlush() {
+        try (TestMember member = new TestMember(TestMember.voter(1))) {
+            Applier applier = member.member.applyParts().applier();
+            long index = applier.appliedIndex() + 1;
+            member.durableMarkMax = index - 1;
+            applier.apply(List.of(new Entry(1, index, EntryType.NORMAL, Bytes.EMPTY)));
+            assertThat(applier.durableIndex()).isLessThan(index);
+
+            applier.flush();
+            assertThat(applier.durableIndex()).isEqualTo(index);
+        }
+    }
+
     /** A step of a compaction may fail in the middle of a change to the key index. */
     @Test
     void changesNothingAfterAFailedChange() {
