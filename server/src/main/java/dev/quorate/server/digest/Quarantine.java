@@ -139,8 +139,12 @@ public final class Quarantine implements SnapshotGuard {
     }
 
     private boolean isDisputed() {
+        ComparisonRecord record = keeper.current();
         return !alarms.apply(AlarmType.CORRUPT).isEmpty()
-                || !keeper.current().differences.keySet().stream().allMatch(this::isOutvoted);
+                || !record.differences.keySet().stream().allMatch(this::isOutvoted)
+                || record.rulings.values().stream()
+                        .anyMatch(one ->
+                                record.stillDiffers(one) && !cluster.removed().test(one.member()));
     }
 
     /** Returns whether an operator has accepted this member's data, against a majority that is not yet replaced. */

@@ -122,6 +122,42 @@ class WithheldSnapshotsTest {
     }
 
     @Test
+    void theMajorityDoesNotOverwriteAMemberWhoseVerdictWasLifted() {
+        outvoteTheFollower();
+        world.wrongWrite().lift(leader.memberId(), follower.id());
+        operator.await(
+                "the leader learns of the lift",
+                () -> subjects(leader, ProblemCode.HASHES_DIFFER).contains(follower.id()));
+        operator.stop(follower);
+        alarm(AlarmAction.DEACTIVATE, follower.id());
+        alarm(AlarmAction.DEACTIVATE, 0);
+        operator.write(LOG_ENTRIES);
+        assertThat(isAlarmed()).isFalse();
+        follower.resume();
+
+        assertThat(world.awaitLeader()).isSameAs(leader);
+        assertThat(WrongValue.of(running(follower))).isEqualTo(WrongValue.WRONG);
+    }
+
+    @Test
+    void anEmptyMemberThatHasMissedTheLogJoinsWhenItIsAddedAgain() {
+        operator.repeat(
+                one -> one.services().cluster().memberAdd(List.of("http://new:2380"), true),
+                one -> world.members().size() > 3);
+        ServerMember late = world.members().get(3);
+        operator.stop(late);
+        operator.write(LOG_ENTRIES);
+        alarm(AlarmAction.ACTIVATE, 0);
+        late.resume();
+        awaitWaiting(late);
+
+        operator.remove(late);
+        operator.add();
+        assertThat(isAlarmed()).isTrue();
+        assertThat(WrongValue.of(running(world.members().get(4)))).isEqualTo(WrongValue.RIGHT);
+    }
+
+    @Test
     void anAlarmAbortsASnapshotThatIsOnItsWay() throws IOException {
         try (OutgoingSnapshot snapshot = (OutgoingSnapshot) leader.takeSnapshot().state()) {
             snapshot.addressTo(follower.id());
