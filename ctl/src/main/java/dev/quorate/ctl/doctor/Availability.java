@@ -29,6 +29,7 @@ final class Availability {
     private final Survey survey;
     private final Findings findings;
     private final boolean works;
+    private final boolean onlyReads; // a waiting follower confirms the leader, but stores no write
 
     /** A fault that one member has reported about its connection to another. */
     private record Link(long from, long to, Problem problem) {
@@ -40,7 +41,32 @@ final class Availability {
     Availability(Survey survey) {
         this.survey = survey;
         findings = survey.findings;
-        works = survey.reached.values().stream().anyMatch(Source::reads);
+        boolean reads = survey.reached.values().stream().anyMatch(Source::reads);
+        onlyReads = reads && needsWaitingFollower();
+        works = reads && !onlyReads;
+    }
+
+    private boolean needsWaitingFollower() {
+        List<Member> voters =
+                survey.members.values().stream().filter(one -> !one.learner()).toList();
+        long storing = voters.stream()
+                .filter(one -> !waits(one) && (survey.reached.containsKey(one.id()) || isConnected(one)))
+                .count();
+        return voters.stream().anyMatch(this::waits) && 2 * storing <= voters.size();
+    }
+
+    private boolean waits(Member member) {
+        return isReported(member, ProblemCode.HASHES_NO_SOURCE);
+    }
+
+    private boolean isReported(Member member, ProblemCode code) {
+        return survey.pending.values().stream()
+                .flatMap(List::stream)
+                .anyMatch(one -> code.is(one) && one.subject().equals(Long.toHexString(member.id())));
+    }
+
+    private boolean isConnected(Member member) {
+        return survey.anyMetrics(page -> page.value("etcd_network_active_peers", Long.toHexString(member.id())) > 0);
     }
 
     /** @param others all sources; this method removes those that it matches with an absent member */
@@ -107,10 +133,9 @@ final class Availability {
             findings.unchecked(Check.MEMBERS, member.name(), Source.PROXY);
             return;
         }
-        String id = Long.toHexString(member.id());
         List<String> urls = member.clientUrls().stream().map(Source::plain).toList();
         String reason = "it has no client URL";
-        boolean seen = survey.anyMetrics(page -> page.value("etcd_network_active_peers", id) > 0);
+        boolean seen = isConnected(member);
         boolean known = survey.anyMetrics(page -> !page.all().isEmpty());
         boolean silent = false;
         for (Source source : List.copyOf(others)) {
@@ -140,6 +165,8 @@ final class Availability {
                             + " with old data. Stop it, move its data directory to a safe place, and " + revival(member)
                     : rejection(links).map(Problem::remedy).orElseGet(() -> revival(member));
             findings.problem(Check.MEMBERS, name, text, remedy);
+        } else if (waits(member)) {
+            findings.unchecked(Check.MEMBERS, name, "it waits for a snapshot");
         } else if (isJoining(member) && !reason.equals(Source.LATE)) {
             findings.unchecked(Check.MEMBERS, name, "it is still catching up");
             return; // the leader's report of its progress is the problem
@@ -158,10 +185,7 @@ final class Availability {
     /** Returns whether the leader reports the progress of a new member, whose client ports may still be closed. */
     private boolean isJoining(Member member) {
         return (member.learner() || member.name().isEmpty())
-                && survey.pending.values().stream()
-                        .flatMap(List::stream)
-                        .filter(one -> ProblemCode.LAG_SNAPSHOT.is(one) || ProblemCode.LAG_FOLLOWER.is(one))
-                        .anyMatch(one -> one.subject().equals(Long.toHexString(member.id())));
+                && (isReported(member, ProblemCode.LAG_SNAPSHOT) || isReported(member, ProblemCode.LAG_FOLLOWER));
     }
 
     /**
@@ -290,13 +314,16 @@ final class Availability {
                                 .filter(one -> one != null && !one.learner())
                                 .count()
                         + " of " + voters + " voters responded";
-        findings.quorum = works ? Quorum.WORKS : lacking.isEmpty() ? Quorum.UNKNOWN : Quorum.MISSING;
+        findings.quorum = works ? Quorum.WORKS : lacking.isEmpty() && !onlyReads ? Quorum.UNKNOWN : Quorum.MISSING;
         findings.timedOut = findings.quorum == Quorum.UNKNOWN
                 && survey.reached.values().stream()
                         .anyMatch(one -> Source.LATE.equals(one.gaps().get(Check.QUORUM)));
         findings.summary = switch (findings.quorum) {
                     case WORKS -> "The quorum works";
-                    case MISSING -> "No member that responded has a quorum";
+                    case MISSING ->
+                        onlyReads
+                                ? "Writes fail, since the quorum needs a follower that waits for a snapshot"
+                                : "No member that responded has a quorum";
                     case UNKNOWN ->
                         "It is unknown whether a quorum works, since no voter has completed a read"
                                 + (findings.timedOut ? " in time; repeat with a longer --command-timeout" : "");

@@ -171,6 +171,34 @@ class DiagnosisTest {
     }
 
     @Test
+    void countsNoWaitingFollowerTowardsTheQuorum() {
+        Findings needed = findingsWhileTheSecondWaits(0);
+        assertThat(needed.quorum).isEqualTo(Findings.Quorum.MISSING);
+        assertThat(needed.summary).contains("the quorum needs a follower that waits");
+        assertThat(needed.problems.keySet()).noneMatch(one -> one.remedy().contains("member remove"));
+
+        Findings spare = findingsWhileTheSecondWaits(1);
+        assertThat(spare.quorum).isEqualTo(Findings.Quorum.WORKS);
+        assertThat(spare.problems.keySet())
+                .extracting(Findings.Finding::remedy)
+                .containsExactly(ProblemCode.HASHES_NO_SOURCE.remedy());
+    }
+
+    private static Findings findingsWhileTheSecondWaits(int thirdConnected) {
+        List<Member> members = LongStream.rangeClosed(1, 3)
+                .mapToObj(id -> new Member(id, "m" + id, PEERS, List.of("http://h" + id + ":1"), false))
+                .toList();
+        Samples page = Samples.parse("etcd_network_active_peers{Local=\"1\",Remote=\"2\"} 1\n"
+                + "etcd_network_active_peers{Local=\"1\",Remote=\"3\"} " + thirdConnected);
+        Samples none = Samples.parse("");
+        List<Problem> waits = List.of(ProblemCode.HASHES_NO_SOURCE.of("2", "m2 waits"));
+        List<Source> sources = List.of(
+                new Source("h1:1", true, "", statusOf(1), members, null, 0, page, "", List.of(), Map.of(), 9, waits),
+                new Source("h2:1", true, "refused", null, List.of(), null, 0, none, "", List.of(), Map.of(), 0, null));
+        return Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW));
+    }
+
+    @Test
     void aLateAnswerIsUnknownAndNoFaultOfTheCluster() {
         Findings findings = findingsOf(
                 Map.of(Check.QUORUM, Source.LATE, Check.TASKS, Source.LATE, Check.SETTINGS, "status 403"),
