@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,7 +28,8 @@ final class Agreement {
     static final String CHOOSE =
             "stop the clients' writes, do not reconnect separate sides, and delete nothing: each side may have writes that the other"
                     + " lacks. Save a snapshot of each (of an outvoted member, an export), and choose one as"
-                    + " docs/operators/troubleshooting.md#members-disagree describes";
+                    + " docs/operators/troubleshooting.md#members-disagree describes. Then replace the members of the"
+                    + " other side or, if the chosen side has no quorum, restore all members from its snapshot";
 
     private static final String SAME =
             "give all members the same value, restarting one at a time. For a limit or a retention, choose the largest";
@@ -151,10 +153,7 @@ final class Agreement {
                         && survey.hasQuorumWithout(odd)
                         && haveOneHashWithout(odd)
                         && hashesPermitReplacing(odd)) {
-                    String remedy = "save its keys with \"quoratectl export '' --endpoints=" + source.address()
-                            + "\", since it may have a write that the others lack. Then replace it: "
-                            + survey.replacement(odd);
-                    findings.problem(Check.HASHES, survey.name(odd), verdict.cause(), remedy);
+                    findings.problem(Check.HASHES, survey.name(odd), verdict.cause(), saveAndReplace(odd));
                     return true;
                 }
             }
@@ -221,11 +220,17 @@ final class Agreement {
                     Check.HASHES,
                     survey.name(id),
                     "its keys differ from those of other members",
-                    outvoted
-                            ? "the majority agrees, so replace this member: " + survey.replacement(id)
-                            : unlessLate(choose()));
+                    outvoted ? saveAndReplace(id) : unlessLate(choose()));
         }
         return differing.isEmpty() ? agreeing : Set.of();
+    }
+
+    /** A majority can have copied wrong data, so the operator compares the keys first. */
+    private String saveAndReplace(long id) {
+        return "save its keys with \"quoratectl export '' --endpoints="
+                + Objects.requireNonNull(survey.reached.get(id)).address()
+                + " > FILE\", and compare them with another member's, since it may have a write that the others lack,"
+                + " or the only right value. If the others are right, replace it: " + survey.replacement(id);
     }
 
     /** Prepends the advice to retry if metrics have timed out, since their data origins may prove a majority. */

@@ -63,7 +63,7 @@ public final class DoctorCommand {
             lines(console.out(), "problem", findings.problems, command);
             lines(console.out(), "recent", findings.recent, command);
             lines(console.out(), "not checked", findings.unchecked, command);
-            console.out().print(findings.passed() ? "No problem found.\n" : "");
+            console.out().print(findings.conclusion());
         }
         if (!findings.passed()) {
             throw new ExitException(ExitException.FAILED, "");

@@ -34,6 +34,12 @@ final class Findings {
         return problems.isEmpty() && !timedOut;
     }
 
+    /** Returns the last line of the output, which must not vouch for data that was not compared. */
+    String conclusion() {
+        boolean compared = unchecked.keySet().stream().noneMatch(one -> one.check() == Check.HASHES);
+        return passed() ? "No problem found" + (compared ? ".\n" : ", but not all hashes were compared.\n") : "";
+    }
+
     void problem(String member, Problem problem) {
         problem(Check.of(problem), member, problem.cause(), problem.remedy());
     }

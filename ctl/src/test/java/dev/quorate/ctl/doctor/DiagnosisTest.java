@@ -243,7 +243,8 @@ class DiagnosisTest {
             assertThat(remediesForTheThird("0:0", saved))
                     .singleElement()
                     .asString()
-                    .contains("member remove 3");
+                    .startsWith("save its keys")
+                    .containsSubsequence("quoratectl export", "compare", "member remove 3");
             assertThat(remediesForTheThird("5:1 3:0", saved))
                     .singleElement()
                     .asString()
@@ -270,6 +271,7 @@ class DiagnosisTest {
         Blame.Hash majority = new Blame.Hash(9, 5, 0, false);
         Findings ambiguous = findingsOfHashes("0:0", List.of(), majority, new Blame.Hash(9, 5, 1, false));
         assertThat(ambiguous.problems).isEmpty();
+        assertThat(ambiguous.conclusion()).isEqualTo("No problem found, but not all hashes were compared.\n");
         assertThat(ambiguous.unchecked)
                 .containsEntry(
                         new Findings.Finding(Check.HASHES, "no other member gave a comparable hash", ""), Set.of("m3"));

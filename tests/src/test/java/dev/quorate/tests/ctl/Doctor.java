@@ -118,6 +118,7 @@ record Doctor(String endpoints, List<String> flags) {
                             problem);
         }
         assertThat(result.exitCode()).as("%s", result).isEqualTo(problems.length == 0 ? 0 : 1);
-        assertThat(result.out().endsWith("No problem found.\n")).isEqualTo(problems.length == 0);
+        String doubt = result.out().contains("not checked [hashes]") ? ", but not all hashes were compared" : "";
+        assertThat(result.out().endsWith("No problem found" + doubt + ".\n")).isEqualTo(problems.length == 0);
     }
 }
