@@ -2,6 +2,7 @@
 package dev.quorate.api.problem;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,11 +34,6 @@ public record Blame(
      * @param hasKeys whether a key is known to exist at that revision
      */
     public record Hash(long revision, long compactRevision, int value, boolean hasKeys) {
-        /** Creates the hash of a revision that has keys. */
-        public Hash(long revision, long compactRevision, int value) {
-            this(revision, compactRevision, value, true);
-        }
-
         /**
          * Asks for the hash of the rows that are stored now. For the revision of a compaction, HashKV answers with the
          * hash from before it. So with {@code latest}, this asks for revision 0 first, and keeps an answer that fits.
@@ -80,7 +76,7 @@ public record Blame(
     /** Returns the members that have a hash. */
     public Set<Long> membersWith(Hash hash) {
         return hashes.keySet().stream()
-                .filter(id -> hash.matches(hashes.get(id)))
+                .filter(id -> hash.matches(Objects.requireNonNull(hashes.get(id))))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

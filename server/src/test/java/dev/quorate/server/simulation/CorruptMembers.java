@@ -376,7 +376,7 @@ final class CorruptMembers implements AutoCloseable {
         Map<Long, DataOrigin> origins = new TreeMap<>();
         for (ServerProcess one : running()) {
             HashRecord hash = one.member().hashKeys();
-            hashes.put(one.memberId(), new Blame.Hash(hash.hashRevision(), hash.compactRevision(), hash.hash()));
+            hashes.put(one.memberId(), new Blame.Hash(hash.hashRevision(), hash.compactRevision(), hash.hash(), true));
             origins.put(one.memberId(), one.member().quarantine().origin());
         }
         return new Blame(size, hashes, origins, Set.of(), Map.of());

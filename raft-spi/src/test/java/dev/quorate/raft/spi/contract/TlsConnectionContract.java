@@ -90,7 +90,7 @@ public abstract class TlsConnectionContract extends ConnectionContract {
     /** Skips the calling test unless it can listen on {@code ::1}. Some containers and hosts turn IPv6 off. */
     public static void assumeIpv6() {
         try {
-            new ServerSocket(0, 1, InetAddress.getByName("::1")).close();
+            new ServerSocket(0, 1, InetAddress.getAllByName("::1")[0]).close();
         } catch (IOException e) {
             Assumptions.abort("needs IPv6, but cannot listen on ::1: " + e);
         }
