@@ -68,8 +68,10 @@ class RecoverFilesTest {
     void deletesARequestDurablyBeforeTheResponse() throws IOException {
         String request = "member/" + files.fileOf(Request.RECOVER).getFileName();
 
-        assertThat(FileTrace.of(data, root -> new RecoverFiles(root, () -> nowMillis)
-                        .respond(Request.RECOVER, State.WORKING, "text")))
+        assertThat(FileTrace.of(
+                        data,
+                        root -> new RecoverFiles(root, () -> nowMillis)
+                                .respond(Request.RECOVER, State.WORKING, "text")))
                 .startsWith("delete " + request, "sync member");
     }
 }

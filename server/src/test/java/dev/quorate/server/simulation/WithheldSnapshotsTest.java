@@ -159,7 +159,8 @@ class WithheldSnapshotsTest {
 
     @Test
     void anAlarmAbortsASnapshotThatIsOnItsWay() throws IOException {
-        try (OutgoingSnapshot snapshot = (OutgoingSnapshot) leader.takeSnapshot().state()) {
+        try (OutgoingSnapshot snapshot =
+                (OutgoingSnapshot) leader.takeSnapshot().state()) {
             snapshot.addressTo(follower.id());
             try (InputStream content = snapshot.openRows()) {
                 assertThat(content.readNBytes(1)).hasSize(1);

@@ -66,7 +66,8 @@ class MemberSyncsTest {
         Members.save(snapshot, TestSeed.random());
 
         List<String> operations = FileTrace.of(
-                data, root -> SnapshotRestore.of(snapshot, root).storage("bbolt").run());
+                data,
+                root -> SnapshotRestore.of(snapshot, root).storage("bbolt").run());
 
         String made = data.relativize(DataDir.restoredMember(data)) + "/member";
         int rename = operations.indexOf("move " + made + " member");
