@@ -121,8 +121,9 @@ class Run:
     def take_turns(self, loads: Loads, sides: dict[str, Callable[[str, int], Figures]]) -> None:
         """The first side is the peer."""
         for run in sides.values():
-            for load in list(loads)[:-1]:  # the last load mostly waits
-                run(load, loads[load][0] * self.options.warm_up)
+            for load, (count, _, _) in loads.items():
+                turns = 1 if load == list(loads)[-1] else self.options.warm_up  # the last load mostly waits
+                run(load, count * turns)
         for delay in COMMIT_DELAYS:
             self.database.delay_commits(delay)
             for load, (count, label, figure) in loads.items():
