@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """Measures Quorate beside real etcd. It first builds both. Requires Linux, Python 3.10, Go 1.26, OpenSSL, a JDK, Maven.
 
-  dev/measure/benchmark --json all.json                      all rows; run it on an otherwise idle machine
+  dev/measure/benchmark --json page.json page                the rows of docs/performance.md; needs an idle machine
+  dev/measure/benchmark --report page.json --write           writes them into that page and README.md
+  dev/measure/benchmark --json all.json                      all rows
   dev/measure/benchmark --json three.json three              only the rows with three members
   dev/measure/benchmark --short --beside HEAD~5              ten minutes; lists what has become worse since that commit
   dev/measure/benchmark --record DIR calm compact            two rows, with a flight recording of each
   dev/measure/benchmark --alone --keys 100000 --size 100     the rows of the large store, without etcd
-  dev/measure/benchmark --report all.json more.json --write  merges results into docs/performance.md and README.md
 
 docs/contributors/benchmarks.md describes the method. Progress goes to stderr and the table to stdout. Results are saved
 after each run.
@@ -33,6 +34,8 @@ from benchmark_rows import LARGE, PARTS, ROWS, Benchmark
 from benchmark_sides import BUILT, PORTABLE, TOP, Side
 from pair import Failure, Figures
 
+JOIN_LIMIT = 240  # seconds
+
 
 def machine(java: str) -> Figures:
     model = re.search(r"model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
@@ -44,9 +47,18 @@ def machine(java: str) -> Figures:
     }
 
 
+def command(options: argparse.Namespace) -> str:
+    """Returns the command line with all that affects the results, and without this machine's paths."""
+    words = ["dev/measure/benchmark"]
+    for name, default in (DEFAULTS | {"join_limit": JOIN_LIMIT}).items():
+        if (value := getattr(options, name)) != default:
+            words.append(f"--{name.replace('_', '-')} {value}")
+    flags = {"alone": "--alone", "beside": "--beside COMMIT", "dist": "--dist DIR", "record": "--record DIR"}
+    return " ".join([*words, *(flag for name, flag in flags.items() if getattr(options, name)), *options.names])
+
+
 def describe(options: argparse.Namespace, sides: list[Side]) -> Figures:
-    """Returns what must be equal in results that share a table."""
-    modes = {"alone": options.alone, "recorded": bool(options.record)}
+    modes = {"alone": options.alone, "command": command(options)}
     java = {side.name: side.java for side in sides}
     modes["portable_java"] = java.get(PORTABLE, "")
     return machine(java["quorate"]) | modes | {name: getattr(options, name) for name in DEFAULTS}
@@ -60,7 +72,7 @@ def parse_arguments() -> argparse.Namespace:
         prog="dev/measure/benchmark", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     add = parser.add_argument
-    add("rows", nargs="*", metavar="ROW", help=f"default all: {' '.join(ROWS)}; or all of a table: {' '.join(PARTS)}")
+    add("names", nargs="*", metavar="ROW", help=f"default all: {' '.join(ROWS)}; or several rows: {' '.join(PARTS)}")
     short = " ".join(f"--{name} {value}" for name, value in SHORT.items())
     add("--short", action="store_true", help=f"all rows in about ten minutes: the defaults become {short}")
     add("--beside", metavar="COMMIT", help="or a distribution's folder: a third side, to list what has become worse")
@@ -68,7 +80,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--size", type=int, metavar="BYTES", help="of its values and those of calm (%(default)s)")
     add("--megabytes", type=int, metavar="N", help="of the values in the snapshot (%(default)s)")
     add("--gigabytes", type=float, metavar="N", help="of the values in the store of join, at least 0.1 (%(default)s)")
-    add("--join-limit", type=float, default=240, metavar="SECONDS", help="for the new member to catch up (%(default)s)")
+    add("--join-limit", type=float, default=JOIN_LIMIT, metavar="SECONDS", help="for a join to catch up (%(default)s)")
     add("--alone", action="store_true", help="without etcd; by default the rows of the large store, from load on")
     add("--storage", metavar="ENGINE", help="of Quorate (%(default)s)")
     add("--dist", type=absolute, metavar="DIR", help="a distribution or a folder with packages, instead of a build")
@@ -78,21 +90,21 @@ def parse_arguments() -> argparse.Namespace:
     add("--dir", type=absolute, help="holds the data meanwhile; must be on a disk (the temporary directory)")
     add("--base-port", type=int, default=24790, metavar="PORT", help="the first of 46 ports on loopback (24790)")
     add("--json", type=absolute, default=BUILT / time.strftime("%Y%m%d-%H%M%S.json"), metavar="FILE")
-    add("--report", type=Path, nargs="+", metavar="FILE", help="only print saved results; a later file replaces rows")
-    add("--write", action="store_true", help="with --report: update docs/performance.md, its chart and README.md")
+    add("--report", type=Path, nargs="+", metavar="FILE", help="only print saved results")
+    add("--write", action="store_true", help="with --report of one file: update docs/performance.md and README.md")
     parser.set_defaults(**DEFAULTS)
     if parser.parse_args().short:
         parser.set_defaults(**SHORT)
     options = parser.parse_args()
-    options.rows = [row for name in options.rows for row in PARTS.get(name, (name,))]
+    options.rows = [row for name in options.names for row in PARTS.get(name, (name,))]
     if unknown := set(options.rows) - set(ROWS):
         parser.error(f"unknown row: {' '.join(sorted(unknown))}")
     if options.keys < 1000 or min(options.size, options.megabytes, options.pairs, options.scale) <= 0:
         parser.error("--keys must be at least 1000, and --size, --megabytes, --pairs and --scale positive")
     if options.gigabytes < 0.1 or options.join_limit <= 0:
         parser.error("--gigabytes must be at least 0.1, and --join-limit positive")
-    if options.write and not options.report:
-        parser.error("--write needs --report")
+    if options.write and len(options.report or ()) != 1:
+        parser.error("--write needs --report with one file, so that the documents describe one run")
     return options
 
 
@@ -103,7 +115,7 @@ def measure(options: argparse.Namespace) -> bool:
         sides.append(benchmark_sides.earlier(options.beside, options.storage))
     # Two commits are compared on the same Java.
     build = benchmark_sides.build_checkout if options.beside else benchmark_sides.build_packages
-    sides += benchmark_sides.quorate(options.dist or build(), options.storage)
+    sides += benchmark_sides.quorate(options.dist or build(), options.storage, variants="page" not in options.names)
     for folder in filter(None, (options.record, options.dir, options.json.parent)):
         folder.mkdir(parents=True, exist_ok=True)
     signal.pthread_sigmask(signal.SIG_BLOCK, pair.END_SIGNALS)
@@ -115,7 +127,7 @@ def measure(options: argparse.Namespace) -> bool:
             pair.stop(list(pair.LIVE))
     if benchmark.figures:
         print(f"saved in {options.json}", file=sys.stderr)
-        benchmark_report.report([options.json], None)
+        benchmark_report.report([options.json])
     if benchmark.failed:
         print(f"not measured: {', '.join(dict.fromkeys(benchmark.failed))}", file=sys.stderr)
     return not benchmark.failed
@@ -126,7 +138,9 @@ def main() -> int:
     try:
         if not options.report:
             return 0 if measure(options) else 2
-        benchmark_report.report(options.report, TOP if options.write else None)
+        benchmark_report.report(options.report)
+        if options.write:
+            benchmark_report.write(options.report[0], TOP)
         return 0
     except (Failure, OSError, ValueError, subprocess.CalledProcessError) as failure:
         print(f"benchmark: {failure}", file=sys.stderr)

@@ -9,7 +9,7 @@ DEFAULTS = {
     "keys": 1_000_000,
     "size": 1000,
     "megabytes": 500,
-    "gigabytes": 4.0,
+    "gigabytes": 1.0,
     "storage": "rocksdb",
     "scale": 1,
     "pairs": 2,
@@ -113,15 +113,15 @@ ROWS: dict[str, tuple[str, tuple[Figure, ...]]] = {
 }
 # Quorate divided by etcd. The target of every other figure is to become no worse.
 TARGETS = {
-    "three-put1.throughput": 1.5,
+    "three-put1.throughput": 1.2,
     "three-put1.rss": 2.0,
-    "three-put100.throughput": 2.0,
+    "three-put100.throughput": 2.2,
     "three-put100.cpu": 0.45,
     "three-put100.rss": 2.0,
     "three-put1000.throughput": 2.0,
     "three-put1000.cpu": 0.45,
     "three-put1000.rss": 2.0,
-    "three-first.throughput": 0.9,
+    "three-first.throughput": 0.75,
     "three-first.cpu": 1.2,
     "three-kubernetes.throughput": 1.3,
     "three-kubernetes.list": 0.9,
@@ -136,5 +136,32 @@ TARGETS = {
     "join.time": 0.8,
     "join.p99": 1.0,
 }
-# The table of the README, in its order. It must also show where etcd is ahead.
-HEADLINES = ("three-put100.throughput", "three-put100.rss", "three-first.throughput", "three-kill.pause")
+# The figures of docs/performance.md, by row. They must include each area in which etcd is ahead.
+PAGE = {
+    "three-put1": ("throughput", "p99"),
+    "three-put100": ("throughput", "p99", "cpu", "rss", "written"),
+    "three-put1000": ("throughput",),
+    "three-get1000": ("throughput",),
+    "three-kubernetes": ("throughput", "list"),
+    "three-kill": ("pause",),
+    "three-rolling": ("pause",),
+    "three-start": ("start",),
+    "three-first": ("throughput", "p99"),
+    "three-second": ("answered",),
+    "calm": ("start", "p99", "memory"),
+    "second": ("answered",),
+    "putbig": ("throughput", "p99"),
+    "range1000": ("throughput",),
+    "keepalive100": ("throughput", "p99"),
+    "watchmax": ("throughput",),
+    "watchfan": ("p99",),
+    "snapshot": ("save", "p99", "restore"),
+    "join": ("time", "p99"),
+    "load": ("time",),
+    "pages": ("time",),
+    "compact": ("time",),
+    "idle": ("memory", "disk"),
+    "expiry": ("time",),
+    "killed": ("time",),
+    "stopped": ("exit",),
+}

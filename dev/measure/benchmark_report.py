@@ -7,12 +7,11 @@ import json
 import math
 import re
 import statistics
-from collections import Counter
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
-from benchmark_figures import CPU, DEFAULTS, HEADLINES, ROWS, TARGETS, WORST_PAUSE, Figure
-from benchmark_rows import PARTS
+from benchmark_figures import CLUSTER, CPU, PAGE, ROWS, TARGETS, WORST_PAUSE, Figure
+from benchmark_rows import PARTS, THREE
 from benchmark_sides import BORINGSSL, PORTABLE, UNKNOWN
 from pair import Figures
 
@@ -102,32 +101,19 @@ def table(head: list[str], rows: list[list[str]]) -> str:
     return "".join(f"| {' | '.join(row)} |\n" for row in [head, ["---"] * len(head), *rows])
 
 
-def conditions(setup: Figures) -> str:
-    """Returns the command and the machine."""
-    flags = "".join(f" --{name} {setup[name]}" for name, default in DEFAULTS.items() if setup[name] != default)
-    flags = " --alone" * setup["alone"] + flags + " --record DIR" * setup["recorded"]
-    software = f"Java {setup['java']} and the storage engine `{setup['storage']}`"
-    return f"`dev/measure/benchmark{flags}` on {setup['hardware']}, with {software}."
-
-
-def commits(result: Figures, side: str = "quorate") -> str:
-    """Names the commit of most rows, and then each row that was measured on another one."""
-    measured = dict.fromkeys(
-        (name.partition(".")[0], result["commits"][name][side])
-        for name in FIGURES
-        if side in result["figures"].get(name, {})
-    )
-    parts: list[str] = []
-    for commit, _ in Counter(commit for _, commit in measured).most_common():
-        rows = ", ".join(f"`{row}`" for row, own in measured if own == commit)
-        parts.append(f"(at {commit} for {rows})" if parts else commit)
-    return " ".join(parts)
-
-
 def caption(result: Figures) -> str:
+    """Returns the command, the machine and the commit."""
+    setup, commits = result["setup"], result["commits"]
+    beside = f", and etcd at version {commits['etcd']}" if "etcd" in commits else ""
+    return (
+        f"Measured with `{setup['command']}` on {setup['hardware']}, with Java {setup['java']} and the storage engine "
+        f"`{setup['storage']}`. Quorate is at commit {commits['quorate']}{beside}."
+    )
+
+
+def long_caption(result: Figures) -> str:
     store = "The large store has {keys:,} keys with values of {size:,} bytes.".format(**result["setup"])
-    versions = f"The results compare Quorate at commit {commits(result)} with etcd {commits(result, 'etcd')}."
-    return f"Measured with {conditions(result['setup'])}\n{versions}\n{store}\n\n"
+    return f"{caption(result)} {store}\n\n"
 
 
 def compare(result: Figures, side: str = "etcd") -> list[Line]:
@@ -166,22 +152,20 @@ def comparison(result: Figures) -> str:
     """All figures for the terminal, with the row names that the command line takes, and the targets."""
     rows = [[*line.words(), *line.marked_amounts(), number(line.ratio), line.goal()] for line in compare(result)]
     head = ["Row", "Metric", "etcd", "Quorate", "Quorate / etcd", "Target"]
-    return caption(result) + table(head, rows) + variants(result) + compilers(result)
+    return long_caption(result) + table(head, rows) + variants(result) + compilers(result)
 
 
-def sections(result: Figures) -> str:
-    """All figures for docs/performance.md, in one table for each kind of server."""
-    lines = compare(result)
-    text = f"{caption(result)}etcd is ahead in {sum(line.behind for line in lines)} of {len(lines)} measurements.\n"
+def sections(lines: list[Line]) -> str:
+    """The figures of docs/performance.md, in one table for each kind of server."""
+    text = f"etcd is ahead in {sum(line.behind for line in lines)} of {len(lines)} measurements.\n"
     for title, names in SECTIONS.items():
         rows = [
             [line.workload, line.figure.label, *line.marked_amounts(), number(line.ratio)]
             for line in lines
             if line.row in names
         ]
-        if rows:
-            text += f"\n### {title}\n\n{table(['Workload', 'Metric', 'etcd', 'Quorate', 'Quorate / etcd'], rows)}"
-    return text + variants(result) + compilers(result)
+        text += f"\n### {title}\n\n{table(['Workload', 'Metric', 'etcd', 'Quorate', 'Quorate / etcd'], rows)}"
+    return text
 
 
 def worse(result: Figures) -> str:
@@ -193,7 +177,7 @@ def worse(result: Figures) -> str:
         if line.advantage(line.ratio) * (NOISY_MARGIN if line.figure.noisy else MARGIN) < 1
     ]
     summary = (
-        f"Beside {commits(result, 'earlier')}, {len(rows)} of {len(lines)} figures are worse by a factor above "
+        f"Beside {result['commits']['earlier']}, {len(rows)} of {len(lines)} figures are worse by a factor above "
         f"{MARGIN} ({NOISY_MARGIN} for p99 latencies, slowest puts, pauses, startups and exits).\n"
     )
     if lacking := dict.fromkeys(line.row for line in compare(result) if "earlier" not in result["figures"][line.name]):
@@ -201,11 +185,27 @@ def worse(result: Figures) -> str:
     return summary + (f"\n{table(['Row', 'Metric', 'Earlier', 'Now', 'Now / earlier'], rows)}" if rows else "")
 
 
-def headlines(result: Figures) -> str:
-    """The table of the README."""
-    lines = [line for name in HEADLINES for line in compare(result) if line.name == name]
-    rows = [[line.workload, line.figure.label, *line.marked_amounts()] for line in lines]
-    return table(["Workload", "Metric", "etcd", "Quorate"], rows)
+def headlines(lines: list[Line]) -> str:
+    """The table of the README. It also has each side's best puts, and the rate in which etcd is furthest ahead."""
+
+    def cells(line: Line) -> list[str]:
+        members = "" if line.row.startswith(THREE) else ", one member"
+        return [line.workload + members, line.figure.label, *line.marked_amounts()]
+
+    named = {line.name: line for line in lines}
+    new, warm = named["three-first.throughput"], named["three-put100.throughput"]
+    best = replace(
+        warm,
+        workload=f"puts, 100 clients, {CLUSTER}, the better of new and warm",
+        other=max(new.other, warm.other),
+        quorate=max(new.quorate, warm.quorate),
+    )
+    puts = cells(best)
+    puts[2] += " (new)" if new.other > warm.other else " (warm)"
+    puts[3] += " (new)" if new.quorate > warm.quorate else " (warm)"
+    rows = [cells(warm), cells(named["three-put100.rss"]), cells(new), puts, cells(named["three-kill.pause"])]
+    worst = cells(min((line for line in lines if line.figure.unit == "/s"), key=lambda line: line.ratio))
+    return table(["Workload", "Metric", "etcd", "Quorate"], rows if worst in rows else [*rows, worst])
 
 
 def growth(results: list[Figures]) -> str:
@@ -217,16 +217,12 @@ def growth(results: list[Figures]) -> str:
             cells = [amount(value, unit) if value else "" for value in values]
             rows.append([workload(name, results[0]["setup"]), label, *cells])
     heads = ["{keys:,} keys of {size:,} bytes".format(**result["setup"]) for result in results]
-    commands = "".join(f"- {conditions(result['setup'])} Commit {commits(result)}.\n" for result in results)
+    commands = "".join(f"- {caption(result)}\n" for result in results)
     return f"### Quorate alone\n\n{commands}\n{table(['Workload', 'Metric', *heads], rows)}"
 
 
 def chart(lines: list[Line]) -> str:
-    """Bars on a logarithmic axis from 8 times worse to 32 times better. Longer bars are cut.
-
-    It has the first figure of each row, the headlines, and the figures with a target.
-    """
-    lines = [line for line in lines if line.figure == ROWS[line.row][1][0] or line.name in (*HEADLINES, *TARGETS)]
+    """Bars on a logarithmic axis from 8 times worse to 32 times better. Longer bars are cut."""
 
     def x(advantage: float) -> int:
         return round(590 + 45 * math.log2(min(32, max(1 / 8, advantage))))
@@ -256,17 +252,11 @@ def chart(lines: list[Line]) -> str:
     return "\n".join([*parts, "</svg>\n"])
 
 
-def merge(files: list[Path]) -> list[Figures]:
-    """Returns one result for each setup, with the commits of each figure. A later file replaces earlier figures."""
-    merged: dict[str, Figures] = {}
-    for file in files:
-        saved = json.loads(file.read_text())
-        setup = DEFAULTS | saved["setup"]  # a file may be older than an option
-        empty = {"setup": setup, "figures": {}, "commits": {}}
-        result = merged.setdefault(json.dumps(setup, sort_keys=True), empty)
-        result["figures"].update(saved["figures"])
-        result["commits"].update(dict.fromkeys(saved["figures"], saved["commits"]))
-    return list(merged.values())
+def read(file: Path) -> Figures:
+    result: Figures = json.loads(file.read_text())
+    if "command" not in result.get("setup", ()):
+        raise ValueError(f"{file} is not a result of this version of the benchmark; measure again")
+    return result
 
 
 def with_part(page: Path, part: list[str], writer: str = "dev/measure/benchmark") -> str:
@@ -278,29 +268,31 @@ def with_part(page: Path, part: list[str], writer: str = "dev/measure/benchmark"
     return kept[0] + "\n".join([begin, *part, end]) + kept[1]
 
 
-def report(files: list[Path], top: Path | None) -> None:
-    """Prints the tables with the targets. With the top of a checkout, it also writes its documents."""
-    results = merge(files)
-    paired = [result for result in results if not result["setup"]["alone"]]
-    if len(paired) > 1:
-        setups = "\n".join(conditions(result["setup"]) for result in paired)
-        raise ValueError(f"results of different setups cannot share a table:\n{setups}")
+def report(files: list[Path]) -> None:
+    """Prints the tables of each file with the targets. Results without etcd share one table."""
+    results = [read(file) for file in files]
+    paired = [comparison(result) for result in results if not result["setup"]["alone"]]
     alone = [result for result in results if result["setup"]["alone"]]
-    last = [growth(alone)] if alone else []
     changes = [worse(result) for result in results if compare(result, "earlier")]
-    print(*(comparison(result) for result in paired), *last, *changes, sep="\n", end="")
-    if not top:
-        return
-    if any(sides["quorate"] == UNKNOWN for result in results for sides in result["commits"].values()):
-        raise ValueError('a result names no commit; measure a checkout or a package, or edit "commits" in its file')
-    if not paired:
-        raise ValueError("the documents need a result beside etcd; add its file to --report")
+    print(*paired, *([growth(alone)] if alone else []), *changes, sep="\n", end="")
+
+
+def write(file: Path, top: Path) -> None:
+    """Writes the documents of a checkout, from a result of one commit with all figures of the page."""
+    result = read(file)
+    commit = result["commits"]["quorate"]
+    if commit == UNKNOWN or commit.endswith(".dirty"):
+        raise ValueError(f"the commit of {file} is {commit}; commit all changes, and measure a new build")
+    wanted = [f"{row}.{key}" for row, keys in PAGE.items() for key in keys]
+    lines = [line for line in compare(result) if line.name in wanted]
+    if lacking := set(wanted) - {line.name for line in lines}:
+        raise ValueError(f"{file} lacks {', '.join(sorted(lacking))} of one side; run dev/measure/benchmark page")
     page, readme = top / "docs/performance.md", top / "README.md"
-    picture = "![Bar chart of the main ratios in the tables below](performance.svg)\n"
+    picture = "![Bar chart of the ratios in the tables below](performance.svg)\n"
     texts = {
-        page: with_part(page, [picture, sections(paired[0]), *last]),
-        page.with_suffix(".svg"): chart(compare(paired[0])),
-        readme: with_part(readme, [headlines(paired[0])]),
+        page: with_part(page, [picture, long_caption(result) + sections(lines)]),
+        page.with_suffix(".svg"): chart(lines),
+        readme: with_part(readme, [headlines(lines), f"{caption(result)}\n"]),
     }
     for path, text in texts.items():
         path.write_text(text, encoding="utf-8")

@@ -12,65 +12,61 @@ import signal
 import sys
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
 import pair
+from benchmark_figures import PAGE
 from benchmark_server import EXIT_LIMIT, Server
 from benchmark_sides import BORINGSSL, PORTABLE, Side
 from pair import Failure, Figures
 
-
-@dataclass(frozen=True)
-class Group:
-    """Rows that share warm servers. All sides get the same steps, which Benchmark.step runs."""
-
-    warm_up: tuple[str, ...]  # steps that do not count; the JVM compiles during the first 240,000 requests of a kind
-    rows: dict[str, tuple[str, ...]]  # each with further steps that do not count, just before it
-
+# Rows that share warm servers, each with its warm-up: steps of its own load that all sides get and that do not count.
+# Benchmark.step runs them. The JVM optimizes a method after 16,384 calls, and many requests share a packet.
+Group = dict[str, tuple[str, ...]]
 
 THREE = "three-"  # the prefix of the rows with three members and mTLS
 KUBERNETES = ("kubernetes",) * 3
-GROUPS = (
-    Group(
-        ("preload", "put1000", "put1000", "three-put1000"),
-        {
-            "three-put1000": (),
-            "three-put100": (),
-            "three-put1": ("three-put1",),
-            "three-get1000": ("three-get1000",) * 2,
-            "three-kubernetes": ("objects", *KUBERNETES, "kubernetes"),
-            # These come last, because they leave cold members.
-            "three-second": ("second",) * 2,
-            "three-kill": (),
-            "three-rolling": (),
-        },
-    ),
-    Group(("put1000", "put1000", "put100"), {"put100": (), "putbig": ("putbig",) * 3}),
-    Group(("preload", "range1000", "range1000"), {"range1000": ()}),
-    Group(("keepalive100",) * 3, {"keepalive100": ()}),
-    Group(("watchmax",), {"watchmax": (), "watchfan": ()}),
-    # Without the compactions, the old revisions of the warm-up would count as etcd's resident memory.
-    Group(
-        ("objects", *KUBERNETES, "compact", *KUBERNETES, "compact", "kubernetes", "kubernetes"),
-        {"kubernetes": (), "kubernetes10": ("objects10", "kubernetes10")},
-    ),
+GROUPS: tuple[Group, ...] = (
+    {
+        "three-put100": ("three-put100",) * 3,
+        "three-put1": ("three-put1",) * 4,
+        "three-put1000": ("three-put1000",) * 2,
+        "three-get1000": ("preload", "three-get1000", "three-get1000"),
+        "three-kubernetes": ("objects", *KUBERNETES),
+        # These come last, because they leave cold members, and write for a time instead of a count.
+        "three-second": ("second",) * 2,
+        "three-kill": (),
+        "three-rolling": (),
+    },
+    {"put100": ("put100",) * 2},
+    {"putbig": ("putbig",) * 3},
+    {"range1000": ("preload", "range1000", "range1000")},
+    {"keepalive100": ("keepalive100",) * 2},
+    {"watchmax": ("watchmax",), "watchfan": ("watchfan",)},
+    {
+        # Without the compactions, the old revisions of the warm-up would count as etcd's resident memory.
+        "kubernetes": ("objects", *KUBERNETES, "compact", *KUBERNETES, "compact", "kubernetes", "kubernetes"),
+        "kubernetes10": ("objects10", "kubernetes10"),
+    },
 )
+SAME_WRITES = 0.01  # the share by which the revisions of the sides may differ before a warm row
 # Requests of a run, where the workload of dev/measure/pair would take three members too long.
 REQUESTS = {"three-put1000": 60_000, "three-put100": 40_000, "three-put1": 4_000, "three-get1000": 60_000}
 TLS_CONNS = 10  # to each member; with 100, the handshakes at the start of a run decide its p99 latency
 # Runs in addition to --pairs. One election is a small sample, and a long run is a large one.
-MORE_RUNS = {"three-start": 1, "three-kill": 8, "three-rolling": -1, "calm": -1, "join": 1}
+MORE_RUNS = {"three-start": 1, "three-kill": 3, "three-rolling": -1, "calm": -1}
 # A median of three resists one outlier. The README's rows need that, and so do lists, which vary with each connection.
 MORE_RUNS |= dict.fromkeys(("three-first", "three-put100", "three-kubernetes", "kubernetes", "kubernetes10"), 1)
 NEW = ("three-start", "three-first", "calm", "second")
 VARIANTS = {PORTABLE: NEW, BORINGSSL: ("three-first",)}  # the only rows of these sides
-WARM = tuple(row for group in GROUPS for row in group.rows)
+WARM = tuple(row for group in GROUPS for row in group)
 LARGE = ("load", "count", "pages", "scattered", "compact", "idle", "expiry", "killed", "stopped")
 ROWS = (*NEW, *WARM, "snapshot", "join", *LARGE)
-# Each has a table in the report, and its name selects its rows.
+# Names that select several rows.
 PARTS = {
+    "page": tuple(PAGE),
     "three": tuple(row for row in ROWS if row.startswith(THREE)),
     "new": tuple(row for row in NEW if not row.startswith(THREE)),
     "warm": tuple(row for row in WARM if not row.startswith(THREE)),
@@ -102,13 +98,14 @@ class Benchmark:
         self.setup = setup | self.sizes | {"first": self.requests("put100"), "idle": 75 * options.scale}
         self.figures: dict[str, dict[str, list[float]]] = {}
         self.failed: list[str] = []
+        self.revisions: dict[str, tuple[str, int]] = {}  # by warm row: the first side, and its revision before the runs
         self.began = self.lap = time.monotonic()
 
     def run(self, rows: list[str]) -> None:
         for row in (row for row in NEW if row in rows):
             self.new(row)
         for group in GROUPS:
-            if chosen := [row for row in group.rows if row in rows]:
+            if chosen := [row for row in group if row in rows]:
                 with self.servers_of(chosen[0]) as servers:
                     for together in [[one] for one in servers] if chosen[0].startswith(THREE) else [servers]:
                         self.warm(group, chosen, together)
@@ -237,11 +234,13 @@ class Benchmark:
 
     # ---- warm servers
     def warm(self, group: Group, rows: list[str], servers: list[Server]) -> None:
-        def prepare(steps: tuple[str, ...], server: Server) -> Figures:
+        def prepare(row: str, server: Server) -> Figures:
             if not server.pids:
                 server.start()
-            for step in steps:
+            for step in group[row]:
                 self.step(step, server)
+            if row not in OUTAGES:
+                self.check_same_writes(row, server)
             return {}
 
         def work(row: str, server: Server) -> Figures:
@@ -249,15 +248,24 @@ class Benchmark:
                 await_quiet(server.pids)
             return self.step(row, server)
 
-        self.turns(" ".join(rows), servers, partial(prepare, group.warm_up), needed=True)
         for row in rows:
-            self.turns(row, servers, partial(prepare, group.rows[row]), needed=True)
+            self.turns(row, servers, partial(prepare, row), needed=True)
             for run in self.runs(row):
                 self.turns(row, servers, partial(work, row), run)
             self.done(row)
         for server in servers:
             pair.stop(server.pids, grace=0)
         os.sync()
+
+    def check_same_writes(self, row: str, server: Server) -> None:
+        """Fails unless the store has about the revision that the first side had before the same row."""
+        revision = server.revision()
+        side, expected = self.revisions.setdefault(row, (server.side, revision))
+        if abs(revision - expected) > SAME_WRITES * expected:
+            raise Failure(
+                f"the stores differ in size: {server.side} is at revision {revision:,}, and {side} was at "
+                f"{expected:,}; look for a failed run above, and measure again"
+            )
 
     # ---- snapshots
     def snapshot(self) -> None:

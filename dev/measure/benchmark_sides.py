@@ -67,11 +67,12 @@ def build_packages() -> Path:
     return PACKAGES
 
 
-def quorate(folder: Path, storage: str) -> list[Side]:
+def quorate(folder: Path, storage: str, variants: bool = True) -> list[Side]:
     """Returns the side of a distribution, or the sides of a folder with packages."""
     if (folder / "bin/quorated").exists():
         return [distribution("quorate", folder, storage, UNKNOWN)]
-    return [package(name, folder, storage) for name in ("quorate", PORTABLE, BORINGSSL)]
+    names = ["quorate", PORTABLE, BORINGSSL] if variants else ["quorate"]
+    return [package(name, folder, storage) for name in names]
 
 
 def package(name: str, folder: Path, storage: str) -> Side:
