@@ -144,6 +144,11 @@ public final class Client implements AutoCloseable {
         return answer(call.apply(services().maintenance()));
     }
 
+    /** Returns the hash of this client's member; see {@link #hashKeys(Kv, Maintenance, long, boolean)}. */
+    public Blame.Hash hashKeys(long revision, boolean latest) {
+        return maintenance(member -> hashKeys(services().kv(), member, revision, latest));
+    }
+
     /** Asks a member for the hash of its stored keys. With {@code latest}, the revision has just been its last. */
     public static CompletableFuture<Blame.Hash> hashKeys(Kv kv, Maintenance member, long revision, boolean latest) {
         RangeRequest.Builder all = RangeRequest.builder(new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY));

@@ -87,8 +87,7 @@ final class LiveHash {
                     .header()
                     .revision();
             Client limited = session.hasCommandTimeout() ? client.within(session.commandDeadline()) : client;
-            hash = limited.maintenance(
-                    member -> Client.hashKeys(limited.services().kv(), member, revision, revision == clusterRevision));
+            hash = limited.hashKeys(revision, revision == clusterRevision);
         } catch (EtcdException e) {
             failure = ErrorText.of(e);
         }
