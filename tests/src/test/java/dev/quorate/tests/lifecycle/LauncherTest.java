@@ -561,8 +561,11 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"17, 130000", "25, 15000"})
-    void recordsNoProfilesUnasked(String version, int callsBeforeC2) throws IOException, InterruptedException {
+    @CsvSource({"17, 16384, 130000", "25, 15000, 15000"})
+    void recordsNoProfilesUnasked(String version, int callsWithRenice, int callsWithout)
+            throws IOException, InterruptedException {
+        boolean renice = Files.exists(Path.of("/proc/self")) && Files.isExecutable(Path.of("/usr/bin/renice"));
+        int callsBeforeC2 = renice ? callsWithRenice : callsWithout;
         installArchivingInForeground(version, ":");
         archiveAfter(":");
 
@@ -570,6 +573,7 @@ class LauncherTest {
         assertThat(lastCall())
                 .contains("-XX:Tier4InvocationThreshold=" + callsBeforeC2 + " ")
                 .doesNotContain("Tier2");
+        assertThat(lastCall().contains("-Dquorate.compiler.nice=true")).isEqualTo(callsBeforeC2 == 16384);
     }
 
     private void standIn(String name, String script) throws IOException {
