@@ -30,7 +30,7 @@ THREE = "three-"  # the prefix of the rows with three members and mTLS
 KUBERNETES = ("kubernetes",) * 3
 GROUPS: tuple[Group, ...] = (
     {
-        "three-put100": ("three-put100",) * 3,
+        "three-put100": ("three-put100",) * 6,
         "three-put1": ("three-put1",) * 4,
         "three-put1000": ("three-put1000",) * 2,
         "three-get1000": ("preload", "three-get1000", "three-get1000"),
