@@ -33,13 +33,17 @@ final class CompilerPriority {
     }
 
     private static void lower() {
-        List<String> command = new ArrayList<>(List.of("/usr/bin/renice", "-n", "19", "-p"));
+        List<String> command = new ArrayList<>();
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
             for (Path thread : threads) {
                 if (isOptimizer(thread)) {
                     command.add(String.valueOf(thread.getFileName()));
                 }
             }
+            if (command.isEmpty()) {
+                return; // the user has turned C2 off
+            }
+            command.addAll(0, List.of("/usr/bin/renice", "-n", "19", "-p"));
             new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)

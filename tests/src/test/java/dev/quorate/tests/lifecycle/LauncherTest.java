@@ -576,6 +576,16 @@ class LauncherTest {
         assertThat(lastCall().contains("-Dquorate.compiler.nice=true")).isEqualTo(callsBeforeC2 == 16384);
     }
 
+    @ParameterizedTest
+    @CsvSource({"-Dquorate.compiler.nice=false", "-XX:+UseDynamicNumberOfCompilerThreads"})
+    void optimizesLateIfTheCompilerKeepsItsPriority(String option) throws IOException, InterruptedException {
+        installArchivingInForeground("17", ":");
+
+        archiveAfter("export QUORATE_AUTO_ARCHIVE=false QUORATE_JAVA_OPTS=" + option);
+
+        assertThat(lastCall()).contains("-XX:Tier4InvocationThreshold=130000 ").doesNotContain("nice=true");
+    }
+
     private void standIn(String name, String script) throws IOException {
         Path program = Files.createDirectories(work.resolve("tools")).resolve(name);
         Files.writeString(program, "#!/bin/sh\n" + script + "\n");
