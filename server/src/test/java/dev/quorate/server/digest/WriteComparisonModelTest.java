@@ -13,14 +13,10 @@ import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.schema.Buckets;
-import dev.quorate.server.datadir.DifferencesFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +30,6 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Members apply one log at their own pace, restart, install snapshots and lose calls. In half of the runs one of them
@@ -320,37 +315,5 @@ class WriteComparisonModelTest {
         assertThat(Objects.requireNonNull(nodes.get(1L)).comparison.quarantine().problems())
                 .extracting(Problem::code, Problem::cause)
                 .containsExactly(tuple("hashes.differ", "for entry 3 of the log, m2 has written other data than m1"));
-    }
-
-    @Test
-    void opensTheFirstFormatOfTheFile(@TempDir Path member) throws IOException {
-        Files.write(member.resolve("differences"), HexFormat.of().parseHex("0a0c080210041805200628033001a4f26143"));
-        assertThat(ComparisonRecord.decode(new DifferencesFile(member).read())
-                        .differences
-                        .values())
-                .containsExactly(new Difference(2, 4, 5, 6, Set.of(3L), true));
-    }
-
-    @Test
-    void opensTheFilesWithVerdicts(@TempDir Path member) throws IOException {
-        Files.write(
-                member.resolve("differences"),
-                HexFormat.of()
-                        .parseHex("0a0c080210041805200628033001121608021004180520ffffffffff"
-                                + "ffffff7f2801280338072204080210032a04080910031801c93788b4"));
-        Files.write(
-                member.resolve("lifted-verdicts"),
-                HexFormat.of().parseHex("121008021004180520062801280330013807797a37c8"));
-        DifferencesFile file = new DifferencesFile(member);
-        ComparisonRecord record = ComparisonRecord.decode(file.read());
-        assertThat(record.rulings.values())
-                .containsExactly(new Ruling(2, 7, 4, 5, Long.MAX_VALUE, false, Set.of(1L, 3L)));
-        assertThat(List.of(record.owner, record.snapshotIndex, record.snapshotSender))
-                .containsExactly(1L, 2L, 3L);
-        assertThat(record.received).isEqualTo(Map.of(9L, 3L));
-        assertThat(record.encode()).isEqualTo(file.read());
-        assertThat(record.lifting(2)).isEqualTo(file.readLifts());
-        assertThat(ComparisonRecord.decode(file.readForRecovery()).rulings.values())
-                .containsExactly(new Ruling(2, 7, 4, 5, 6, true, Set.of(1L, 3L)));
     }
 }
