@@ -22,7 +22,9 @@
     <module>library</module>
     <module>core-mvcc</module>
     <module>raft-spi</module>
+    <module>member</module>
     <module>raft-impl</module>
+    <module>log-shared</module>
     <module>log-postgres</module>
     <module>support/wire</module>
     <module>storage-h2</module>
@@ -163,6 +165,9 @@
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-snapshot-bbolt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-member</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-member</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-log-shared</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-keys-v2</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-migrate-v2</artifactId><version>${project.version}</version></dependency>

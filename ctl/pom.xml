@@ -21,6 +21,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client-core</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-member</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-migrate-v2</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>

@@ -25,6 +25,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client-core</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-library</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-files</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-member</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proxy</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><scope>runtime</scope></dependency>

@@ -5,12 +5,12 @@
   <parent><groupId>dev.quorate</groupId><artifactId>quorate-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>quorate-server</artifactId>
   <name>Quorate server</name>
-  <description>A member as a library: proposals, applier, reads, leases, boot, and embedding.</description>
+  <description>Starts a member on Raft or a database, with its data directory and its features, embedded or in a process.</description>
 
   <properties>
     <module.name>dev.quorate.server</module.name>
-    <!-- SystemClock is the only class that reads the system clock. MemberStart writes to stderr while logging is off. -->
-    <forbidden.excluded>dev/quorate/server/runtime/SystemClock.class,dev/quorate/server/embed/MemberStart.class</forbidden.excluded>
+    <!-- MemberStart writes to stderr while logging is off. -->
+    <forbidden.excluded>dev/quorate/server/embed/MemberStart.class</forbidden.excluded>
   </properties>
 
   <dependencies>
@@ -22,9 +22,11 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-mvcc</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-impl</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-member</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-log-shared</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- Only for programs that read a configuration file. -->
-    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><scope>runtime</scope><optional>true</optional></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-h2</artifactId><scope>runtime</scope></dependency>
     <!-- The simulation runs the remote client. -->
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-client-core</artifactId><scope>test</scope></dependency>
@@ -32,13 +34,10 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-impl</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-member</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>
-    <resources>
-      <resource><directory>src/main/resources</directory><filtering>true</filtering></resource>
-      <resource><directory>${maven.multiModuleProjectDirectory}</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
-    </resources>
     <plugins>
       <plugin>
         <!-- Class path of the dependencies, for dev/test/simulate -->

@@ -45,7 +45,10 @@
             <!-- Only a test reads this descriptor, to compare the files with the server's own encoding. -->
             <id>server</id><goals><goal>generate-test</goal></goals>
             <configuration>
-              <sourceDirectories combine.self="override"><sourceDirectory>../../server/src/main/proto</sourceDirectory></sourceDirectories>
+              <sourceDirectories combine.self="override">
+                <sourceDirectory>../../member/src/main/proto</sourceDirectory>
+                <sourceDirectory>../../server/src/main/proto</sourceDirectory>
+              </sourceDirectories>
               <javaEnabled>false</javaEnabled>
               <incrementalCompilation>false</incrementalCompilation> <!-- a descriptor needs all files -->
               <outputDescriptorFile>${project.build.directory}/server.desc</outputDescriptorFile>

@@ -23,6 +23,8 @@ module dev.quorate.api {
             dev.quorate.ctl,
             dev.quorate.keys.v2,
             dev.quorate.library,
+            dev.quorate.log.shared,
+            dev.quorate.member,
             dev.quorate.mvcc,
             dev.quorate.proxy,
             dev.quorate.raft,
@@ -37,9 +39,9 @@ module dev.quorate.api {
     exports dev.quorate.api.message to
             dev.quorate.ctl,
             dev.quorate.keys.v2,
+            dev.quorate.member,
             dev.quorate.mvcc,
             dev.quorate.proxy,
-            dev.quorate.server,
             dev.quorate.transport.grpc,
             dev.quorate.transport.http,
             dev.quorate.wire;
@@ -58,6 +60,8 @@ module dev.quorate.api {
             dev.quorate.ctl,
             dev.quorate.library,
             dev.quorate.log.postgres,
+            dev.quorate.log.shared,
+            dev.quorate.member,
             dev.quorate.migrate,
             dev.quorate.mvcc,
             dev.quorate.proxy,
@@ -76,12 +80,15 @@ module dev.quorate.api {
     exports dev.quorate.api.url to
             dev.quorate.ctl,
             dev.quorate.discovery,
+            dev.quorate.member,
             dev.quorate.raft.spi,
             dev.quorate.server,
             dev.quorate.transport.grpc,
             dev.quorate.transport.http;
     exports dev.quorate.log to
             dev.quorate.discovery,
+            dev.quorate.log.shared,
+            dev.quorate.member,
             dev.quorate.proxy,
             dev.quorate.raft,
             dev.quorate.security,

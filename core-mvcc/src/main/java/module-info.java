@@ -6,23 +6,34 @@ module dev.quorate.mvcc {
     requires static transitive org.jspecify;
 
     exports dev.quorate.alarm to
+            dev.quorate.log.shared,
+            dev.quorate.member,
             dev.quorate.server;
     exports dev.quorate.auth to
-            dev.quorate.server;
+            dev.quorate.log.shared,
+            dev.quorate.member;
     exports dev.quorate.lease to
-            dev.quorate.server;
+            dev.quorate.log.shared,
+            dev.quorate.member;
     exports dev.quorate.membership to
+            dev.quorate.log.shared,
+            dev.quorate.member,
             dev.quorate.server;
     exports dev.quorate.mvcc to
+            dev.quorate.log.shared,
+            dev.quorate.member,
             dev.quorate.server;
     exports dev.quorate.mvcc.index to
-            dev.quorate.server;
+            dev.quorate.member;
     exports dev.quorate.quota to
-            dev.quorate.server;
+            dev.quorate.member;
     exports dev.quorate.schema to
+            dev.quorate.log.shared,
+            dev.quorate.member,
             dev.quorate.server;
     exports dev.quorate.txn to
-            dev.quorate.server;
+            dev.quorate.member;
     exports dev.quorate.watch to
-            dev.quorate.server;
+            dev.quorate.log.shared,
+            dev.quorate.member;
 }

@@ -14,6 +14,7 @@ module dev.quorate.library {
             dev.quorate.client,
             dev.quorate.ctl,
             dev.quorate.discovery,
+            dev.quorate.member,
             dev.quorate.server,
             dev.quorate.shaded.client;
     exports dev.quorate.spi to

@@ -5,18 +5,16 @@ module dev.quorate.server {
     requires transitive dev.quorate.api;
     requires dev.quorate.files;
     requires transitive dev.quorate.library;
+    requires dev.quorate.log.shared;
+    requires transitive dev.quorate.member;
     requires dev.quorate.mvcc;
     requires dev.quorate.raft;
     requires transitive dev.quorate.raft.spi;
     requires org.slf4j;
-    requires static org.snakeyaml.engine;
     requires static transitive org.apiguardian.api;
     requires static transitive org.jspecify;
 
-    exports dev.quorate.server.app;
     exports dev.quorate.server.boot;
-    exports dev.quorate.server.config;
-    exports dev.quorate.server.config.text;
     exports dev.quorate.server.embed;
     exports dev.quorate.server.offline;
     exports dev.quorate.server.backup to
@@ -24,8 +22,6 @@ module dev.quorate.server {
     exports dev.quorate.server.backup.segment to
             dev.quorate.ctl;
     exports dev.quorate.server.backup.store to
-            dev.quorate.ctl;
-    exports dev.quorate.server.timeline to
             dev.quorate.ctl;
     exports dev.quorate.server.datadir to
             dev.quorate.ctl,

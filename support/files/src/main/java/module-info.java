@@ -7,6 +7,8 @@ module dev.quorate.files {
     exports dev.quorate.files to
             dev.quorate.ctl,
             dev.quorate.log.postgres,
+            dev.quorate.log.shared,
+            dev.quorate.member,
             dev.quorate.raft,
             dev.quorate.security,
             dev.quorate.server,
