@@ -30,6 +30,11 @@ import org.jspecify.annotations.Nullable;
  * file, which stays in use until the new one is complete. A file is of no use once a compaction has passed its
  * revision, because that removes later tombstones.
  *
+ * <p>A member saves the file in the background once the volume of writes justifies its size ({@link #isDue}), sooner
+ * when it is idle or stops, and within seconds if no valid file exists. Client writes are blocked only while it lists
+ * the keys that are attached to leases. It skips a save that would leave less than 128 MiB of free disk space, and
+ * keeps running if a save fails. After a start from the file, it checks the skipped records at 8 MiB per second.
+ *
  * <pre>
  * file = format, id, revision, size of the largest record, index, number of attached keys, (lease, key)*
  * </pre>

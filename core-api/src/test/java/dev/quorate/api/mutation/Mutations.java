@@ -14,10 +14,24 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Checks that a parser throws only its declared exception, and that its work is in proportion to its input.
+ * Checks that a parser throws only its declared exception, and that its work is in proportion to its input. Any
+ * other exception, a failed assertion or a stack overflow fails the test. Every new parser needs such a test:
  *
- * <p>Inputs are strings of the characters 0 to 255. A parser of bytes converts them with {@link #bytes}.
- * {@link TestSeed} decides a run, and the property {@code quorate.mutations} sets its length. Not thread-safe.
+ * <pre>{@code
+ * new Mutations(IOException.class, Endpoint::parse).checkMutationsOf("https://[::1]:2379/a", "unix:///a/b");
+ * }</pre>
+ *
+ * <p>Under Maven, the test tries 3,000 random edits of the valid inputs. The property {@code quorate.mutations} sets
+ * that number, and a failure prints the {@link TestSeed} that reproduces it. Under {@code dev/test/fuzz}, the
+ * coverage-guided fuzzer Jazzer generates the inputs instead.
+ *
+ * <p>A parser that verifies checksums would reject nearly all such input at once. The fuzz tests of the WAL, the h2
+ * journal and bbolt's meta pages therefore compute the checksums after they have changed the input. Other tests corrupt
+ * real files: {@code WalFuzzTest}, {@code DamageTest}, {@code DamagedDataTest} and
+ * {@code DurableStorageEngineContract}. Only the last of these covers the block checksums of h2.
+ *
+ * <p>Inputs are strings of the characters 0 to 255. A parser of bytes converts them with {@link #bytes}. Not
+ * thread-safe.
  */
 public final class Mutations {
     /** Parser under test. It runs on the calling thread. */

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Readers take the published {@link View} and pin its version, so that its pages are not overwritten. They wait for
  * no lock.
  *
+ * <p>A file above 16 MiB is checked in the background after it is opened. Until the check finishes, writes block once
+ * the write buffer is full, and the size in use equals the file's size. If the check finds corruption, the next write
+ * fails, which ends the member.
+ *
  * <p>Lock order: the lock of {@link Defragmentation}, {@code committing}, {@code writing}.
  */
 final class BboltEngine implements StorageEngine {
