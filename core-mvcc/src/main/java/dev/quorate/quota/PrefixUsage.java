@@ -36,10 +36,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The index gives the keys of a new account at once, but its bytes must be read from storage. {@link #count} does
  * that page by page, beside the apply thread. It first moves the account's cursor past a page, and then reads the page
  * without the lock. The apply thread adds the changes before the cursor and ignores later ones, so each record counts
- * once, and the sum is a lower bound until the end.
+ * once, and the sum is a lower bound until the end. Such a count follows a startup, an installed snapshot, a new rule,
+ * and a request that has deleted many keys. Meanwhile, a prefix with more than 1,000 keys can exceed its byte limit.
  *
- * <p>Among many children, only the fullest and those with many keys keep an account. The rest are read on demand.
- * Thread-safe.
+ * <p>Among more than 5,000 children across all rules, only the fullest and those with many keys keep an account, so a
+ * report may miss the fullest child. The rest are read on demand. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class PrefixUsage {

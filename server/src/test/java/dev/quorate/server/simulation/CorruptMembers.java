@@ -35,6 +35,15 @@ import java.util.function.Function;
 /**
  * A stored value becomes wrong, and snapshots and backups may copy it before one {@link Detector} finds it. An operator
  * then follows the remedy, and restores the latest backup. The rules look at the rows to see which copies are wrong.
+ *
+ * <p>The seed selects the detector. No good copy may be blamed, or be overwritten by a leader that knows of the
+ * difference; the tally counts the earlier copies. After the repair, a restore must have the data that was kept.
+ *
+ * <p>The model runs the rule of {@code doctor} ({@code Blame}), but not the command. It has one shared bucket and no
+ * log archive, and reads the restored file without starting a cluster from it. It accepts a verdict on a good member in
+ * two cases, in which its operator lifts that verdict: the same fault has struck a majority, or the comparison of
+ * writes has counted a copy that is older than the first differing write. Without a verdict, it also accepts that a
+ * wrong leader sends a snapshot to a good member.
  */
 final class CorruptMembers implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);

@@ -19,6 +19,8 @@ import java.util.TreeSet;
  * One member writes a wrong row, and the cluster lives with it: members restart, miss entries, need snapshots and are
  * replaced, and later entries show the difference again. At the end, an operator follows the manual until no member
  * reports a problem. The rules look at the rows themselves to see which copies are wrong.
+ *
+ * <p>No good copy may be outvoted, or be overwritten after the verdict, and the remedies must end each problem.
  */
 final class OutvotedMembers implements AutoCloseable {
     private static final int STEP_EVENTS = 4_000;
