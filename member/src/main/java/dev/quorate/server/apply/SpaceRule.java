@@ -31,10 +31,18 @@ final class SpaceRule {
         AWAIT_LEADER,
         AWAIT_SNAPSHOT,
         DEFRAGMENT,
+        /**
+         * The rows fill the quota, or nothing has ever left unused space. Or at most a sixteenth of the quota is
+         * unused, after one defragmentation or on a leader that writes have filled since the latest compaction.
+         */
         RAISE_FULL,
+        /** Writes through other members have added a quarter of the quota while this one waited. */
         RAISE_OUTGROWN,
+        /** The disk has no room for a copy of the rows beside the reserve and the next log file. */
         RAISE_NO_ROOM_FOR_COPY,
+        /** Three defragmentations since the latest compaction or open snapshot have not helped. */
         RAISE_STILL_FRAGMENTED,
+        /** Snapshots have been open for five minutes, or writes have added a quarter of the quota meanwhile. */
         RAISE_SNAPSHOT_OPEN
     }
 

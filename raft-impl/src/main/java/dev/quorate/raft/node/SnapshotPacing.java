@@ -15,7 +15,7 @@ import org.slf4j.Logger;
  * <p>A follower is too slow if it needs another snapshot although it has kept responding since the last one, and has
  * not stayed close to the leader meanwhile. Its next snapshot waits until the writes have slowed to half their rate, or
  * for a time that doubles with each attempt. So a follower that the quorum needs waits only for seconds, since the
- * writes stop without it.
+ * writes stop without it. With a limit of catch-up entries below the default, {@link OldEntries} delays no snapshot.
  *
  * <p>Confined to the thread that runs the mailbox.
  */

@@ -24,7 +24,8 @@ record SpaceDecision(Step step, long memberId) {
     }
 
     /**
-     * Decides without side effects.
+     * Decides without side effects. Voters defragment one at a time, and the leader goes last. The alarm is cleared
+     * whoever has raised it, even a client.
      *
      * @param members all reachable voters by their id, with the leader
      * @param alarm whether {@code NOSPACE} is active

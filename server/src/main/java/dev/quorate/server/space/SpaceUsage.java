@@ -70,7 +70,10 @@ record SpaceUsage(
         return free < freeMin() + diskMargin() && free + size < reserve + diskMargin();
     }
 
-    /** Returns whether a learner cannot go on. A learner with the limits of the voters never gets that far. */
+    /**
+     * Returns whether a learner cannot go on: its rows exceed its quota, or less than a quarter of its reserve is free.
+     * A learner with the limits of the voters never gets that far.
+     */
     boolean isExhausted() {
         return free < reserve / 4 || (quota >= 0 && used > quota);
     }
@@ -93,7 +96,10 @@ record SpaceUsage(
         return reserve / 32;
     }
 
-    /** Returns whether a defragmentation is useful, and the disk has room for the copy that it may make. */
+    /**
+     * Returns whether a defragmentation is useful, and the disk has room for the copy that it may make. It is useful if
+     * more than half of the store and at least 64 MiB are unused, or if it frees enough to end the alarm.
+     */
     boolean needsDefragmentation(boolean alarm) {
         long spare = Volume.freeBesideCopy(free, used, reserve);
         if (unused() > size / 2 && unused() >= ROUTINE_BYTES_MIN && spare >= reserve) {

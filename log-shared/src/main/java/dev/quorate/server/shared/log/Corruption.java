@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the leader knows of corrupt data in the database, and when it looks again. A fault counts only if it occurs
  * twice in a row, because a restore or another instance's pruning can cause a single one.
+ *
+ * <p>A scrub rereads both snapshots and the later rows, at most once a minute and at an average of 64 KiB/s or less.
  */
 final class Corruption {
     private static final long PAUSE_NANOS_MIN = 60 * Loop.SECOND;
