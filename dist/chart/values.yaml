@@ -1,4 +1,4 @@
-# docs/operators/kubernetes.md has the commands for each task.
+# docs/operators/kubernetes.md and docs/operators/helm-chart.md have the commands for each task.
 
 image:
   # No image is published yet. Push the release's image to your registry, and name it here.

@@ -1,6 +1,6 @@
-# Three servers with the autopilot. See docs/operators/autopilot.md.
+# Three servers with the autopilot. See README.md in this folder.
 # The ports have no TLS and no login: keep other pods away from them, or add certificates.
-# If pods have lost their data, follow docs/operators/disaster-recovery.md before you delete any pod.
+# If pods have lost their data, follow "Recover" there before you delete any pod.
 apiVersion: v1
 kind: Service
 metadata:
@@ -32,7 +32,7 @@ metadata:
   name: quorate
 spec:
   serviceName: quorate
-  # The three seeds. Further replicas become learners. For another number of seeds, see "Change the seeds" in autopilot.md.
+  # The three seeds. Further replicas become learners. For another number of seeds, see "Change the seeds" in README.md.
   replicas: 3
   # The first seed is not ready before the others run.
   podManagementPolicy: Parallel
