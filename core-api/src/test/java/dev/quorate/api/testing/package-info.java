@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Observation of file operations, for the tests of all modules. */
+/** Observation of file operations and generation of manual pages, for the tests of all modules. */
 @NullMarked
 package dev.quorate.api.testing;
 

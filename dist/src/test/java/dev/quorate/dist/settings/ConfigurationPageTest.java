@@ -1,35 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.settings;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.quorate.api.testing.GeneratedPage;
 import dev.quorate.server.config.text.FeatureGate;
 import dev.quorate.server.config.text.Setting;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Generates the tables of {@code docs/operators/configuration.md} from the declarations. */
 class ConfigurationPageTest {
-    private static final Path PAGE = Path.of("..", "docs", "operators", "configuration.md");
-    private static final String COMMAND =
-            "mvn -B -pl dist -am test -Dtest=ConfigurationPageTest -Dsurefire.failIfNoSpecifiedTests=false -Ddocs.record=true";
-    private static final String MARK = "<!-- The rest is generated: " + COMMAND + " -->\n";
-
     @Test
     void listsTheDeclaredSettings() throws IOException {
-        String page = Files.readString(PAGE);
-        assertThat(page).contains(MARK);
-        String expected = page.substring(0, page.indexOf(MARK)) + MARK + tables();
-        if (Boolean.getBoolean("docs.record")) {
-            Files.writeString(PAGE, expected);
-        }
-        assertThat(Files.readAllLines(PAGE))
-                .as("docs/operators/configuration.md is out of date; run %s", COMMAND)
-                .containsExactlyElementsOf(expected.lines().toList());
+        GeneratedPage.check("configuration.md", "dist", getClass(), tables());
     }
 
     private static String tables() {
