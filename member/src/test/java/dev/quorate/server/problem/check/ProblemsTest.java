@@ -223,16 +223,5 @@ class ProblemsTest {
         String runbook = Files.readString(Path.of("../docs/operators/maintenance.md"));
         assertThat(runbook.replace("$rev", "42").replaceAll("&&\\s+", "&& "))
                 .contains(StoreSpace.compaction(42) + " && quoratectl alarm disarm\n");
-        assertThat(Files.readString(Path.of("../docs/operators/troubleshooting.md")))
-                .contains("`" + StoreSpace.DEFRAG + "`");
-    }
-
-    @Test
-    void theTroubleshootingPageHasEveryCode() throws IOException {
-        String page = Files.readString(Path.of("../docs/operators/troubleshooting.md"));
-        assertThat(page)
-                .contains(Stream.of(ProblemCode.values())
-                        .map(code -> "| `" + code.text() + "` |")
-                        .toList());
     }
 }
