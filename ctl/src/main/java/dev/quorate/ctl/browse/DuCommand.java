@@ -36,12 +36,13 @@ final class DuCommand {
     static Command create() {
         return new Command("du [prefix]", "Prints key count and size per prefix, largest first")
                 .description("""
-                    Prints key count and size per prefix, largest first. Keys are grouped at slashes. A key with fewer
-                    slashes than --depth gets its own line.
+                    Prints key count and size per prefix, largest first. It reads every key and value under the prefix.
+                    Keys are grouped at slashes. A key with fewer slashes than --depth gets its own line.
 
                     Sizes count keys and values at one revision. The database is larger, because it also holds old
-                    revisions, deleted keys and free space. A last line, on standard error, shows how much. The lines
-                    before it show each quota per prefix with its usage.\
+                    revisions, deleted keys and free space. A last line, on standard error, shows how much, but it
+                    underestimates the old revisions if the storage engine compresses values. The lines before it show
+                    each prefix quota with its usage.\
                     """)
                 .flags(
                         Flag.number(

@@ -32,16 +32,19 @@ final class ExportCommand {
     static Command create() {
         return new Command("export [prefix]", "Writes keys and values to standard output, as JSON or YAML")
                 .description("""
-                    Writes keys and values to standard output, in a format that 'import' reads. With --format=json, each
-                    line is an object:
+                    Writes keys and values to standard output, in a format that 'import' reads. With --format=json,
+                    each line is an object:
 
-                      {"key":"greeting","value":"hello"}
+                        {"key":"greeting","value":"hello"}
 
-                    Binary data is Base64-encoded, as "key_base64" and "value_base64". With --format=yaml, the output is
-                    a list, and binary data is tagged !!binary.
+                    Binary data is Base64-encoded, as "key_base64" and "value_base64". With --format=yaml, the output
+                    is a list, and binary data is tagged !!binary. Use --array for files that you keep, because
+                    'import' cannot otherwise detect a file that was cut off at the end of a line.
 
-                    All keys are read at the same revision. With --snapshot, they come from a file, without a
-                    server. Leases are not exported, so an imported key never expires.\
+                    Leases are not exported, so an imported key never expires, and an imported lock is never released.
+
+                    All keys are read at one revision. If it is compacted meanwhile, the export fails, and 'import'
+                    rejects its output. With --snapshot, the keys come from a file, without a server.\
                     """)
                 .flags(
                         FORMAT,

@@ -57,7 +57,7 @@ final class HistoryCommand {
                     Prints all uncompacted revisions of a key or a prefix.
 
                     For a key, lines that a revision removed begin with '-', and lines that it added begin with '+'.
-                    A line with binary data is quoted.\
+                    A line with binary data is quoted. --prefix does not work through etcd's gRPC proxy.\
                     """)
                 .flags(Flag.bool("prefix", "print one line for each revision that changed keys with this prefix"))
                 .runs(HistoryCommand::run);

@@ -80,10 +80,12 @@ public final class ImportCommand {
         return new Command("import", "Imports keys and values from standard input, in the format of 'export'")
                 .description("""
                     Imports keys and values from standard input, in the format of 'export'. JSON input may also be an
-                    array, and an object may span several lines. The encoding is UTF-8, UTF-16 or UTF-32.
+                    array, and an object may span several lines. The encoding is UTF-8, UTF-16 or UTF-32. Keys and
+                    values are always strings, also without quotes in YAML. If a key occurs twice, the last value wins.
 
-                    The whole input is validated, and compared with the quotas, before the first key is written. A large
-                    input needs space in $TMPDIR.\
+                    The whole input is validated, and compared with the quotas as in 'rollback', before the first key
+                    is written. A large input needs space in $TMPDIR. The keys are written in transactions of up to 128
+                    keys or 1 MiB. If the command fails midway, run it again.\
                     """)
                 .flags(
                         ExportCommand.FORMAT,

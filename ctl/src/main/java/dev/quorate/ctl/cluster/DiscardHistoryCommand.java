@@ -18,12 +18,13 @@ final class DiscardHistoryCommand {
     static Command create() {
         return new Command("discard-history", "Ends all watches after a restore of the PostgreSQL database")
                 .description("""
-                        Raises the revision of a store in PostgreSQL, and compacts there. Run it after a restore of the
-                        database, so that no client keeps a lost write in its cache.
+                    Raises the revision of a store in PostgreSQL, and compacts there. Run it after a restore of the
+                    database, so that no client keeps a lost write in its cache.
 
-                        It deletes all earlier versions of the keys, ends all watches as compacted, and outdates all JWTs.
-                        Keys, leases and locks stay. It needs the role root. After a timeout, it may still take effect.\
-                        """)
+                    It deletes all earlier versions of the keys, cancels all watches with the error for a compacted
+                    revision, and invalidates all JWTs. Keys, leases and locks stay. It needs the role root. After a
+                    timeout, it may still take effect.\
+                    """)
                 .runs(DiscardHistoryCommand::run);
     }
 

@@ -28,11 +28,27 @@ public final class DoctorCommand {
     public static Command create() {
         return new Command("doctor", "Checks the cluster, and prints each problem with its remedy")
                 .description("""
-                    Says whether the quorum or the database works, and prints each problem with its remedy. Changes nothing.
+                    Says whether the quorum or the database works, and prints each problem with its remedy. It changes
+                    no data, and suggests removing a member only if it has seen a quorum work without that member. One
+                    endpoint is enough to find all members. The output formats are simple and json.
 
-                    The exit code is 1 if there is a problem, if no member is reached, or if no read ends in time.
-                    Recent problems and checks that could not run are listed, but do not affect it. --command-timeout
-                    applies to the whole command. The output formats are simple and json.\
+                    The exit code is 1 if there is a problem, if no member is reached, or if no read completes in time.
+                    Checks that are listed as "not checked" do not affect it. Neither do "recent" problems, which have
+                    ended within the last hour. If some hashes could not be compared, the last line says so.
+
+                    - A member that only its peers can reach may be listed as "not checked". To have it reported as a
+                      problem, name it in --endpoints.
+                    - The "hashes" check makes every voter read all its keys, so raise --command-timeout, which applies
+                      to the whole command, for a large store. To skip that check, use a user without the role root.
+                    - A login with --user needs a quorum, or a working database. If the login fails, only the problems
+                      and metrics of the given endpoints are checked.
+                    - A member's problems and metrics cannot be read if --listen-client-http-urls has moved HTTP to
+                      another port. Through the gRPC proxy, only one member's metrics are checked, and the exit code is
+                      1.
+                    - On PostgreSQL, it also prints the size of the tables, and whether a standby is synchronous.
+                      Instances without a reachable client URL are "not checked", and equal names appear as NAME/ID.
+                    - For etcd 3.5 and later, the problems are derived from the status and the metrics, so a disk that
+                      was slow at any time since startup may be reported. Peer certificates are not checked.\
                     """)
                 .runs(DoctorCommand::run);
     }

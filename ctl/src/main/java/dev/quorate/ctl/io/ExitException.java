@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
 public final class ExitException extends RuntimeException {
     /** The command has failed. */
     public static final int FAILED = 1;
-    /** The client cannot be created, or a lease command has failed. */
+    /** The client cannot be created, or a lease command other than grant and revoke has failed. */
     public static final int BAD_CONNECTION = 2;
     /** The input of a transaction or of an interactive watch is malformed. */
     public static final int INVALID_INPUT = 3;

@@ -42,6 +42,14 @@ final class PruneCommand {
     static Command create() {
         return new Command(
                         "prune", "Lists the leases that have no keys and are not renewed, and revokes them with --yes")
+                .description("""
+                    Counts the leases that have no key, and were neither granted nor renewed within --idle. With --yes,
+                    it revokes them. With authentication, it needs the role root.
+
+                    A client may renew a long lease only at a third of its TTL, so raise --idle if your clients keep
+                    such leases without keys. A leader change can count as a renewal. Each lease is checked again right
+                    before it is revoked, but a key that is attached between these two calls is deleted.\
+                    """)
                 .flags(
                         Flag.duration("idle", "10m", "skip leases that were granted or renewed within this time"),
                         Flag.bool("yes", "revoke the leases"))

@@ -59,6 +59,10 @@ public final class Program {
         this.selector = selector;
     }
 
+    Command root() {
+        return root;
+    }
+
     /** Returns a copy that first offers each command line to a selector. */
     public Program with(Selector first) {
         return new Program(root, defaults, first);

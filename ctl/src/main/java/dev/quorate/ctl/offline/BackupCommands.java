@@ -31,7 +31,7 @@ final class BackupCommands {
                 .description("""
                     Lists, verifies and fetches scheduled backups.
 
-                    A location is a backup directory, or s3://BUCKET/PREFIX[?NAME=VALUE&...].
+                    A location is a backup directory, or 's3://BUCKET/PREFIX[?NAME=VALUE&...]'.
                     The parameters are endpoint, region, addressing-style and ca-file.
                     Credentials come from the usual sources of AWS, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.\
                     """)
@@ -42,9 +42,14 @@ final class BackupCommands {
                         new Command("verify <location>", "Restores into a temporary directory, as a rehearsal")
                                 .description("""
                                     Restores the latest state, or that of --time or --rev, into a temporary directory.
+                                    It fails if an object of that state is missing, truncated or altered, or if any
+                                    full backup is missing.
 
-                                    With --endpoints, it also compares the hash of the keys with that of the cluster,
-                                    and fails if the log archive does not catch up with the cluster.\
+                                    With --endpoints, it also compares the hash of the keys with the cluster's hash,
+                                    and waits for the log archive to reach the cluster's revision. It waits three times
+                                    the interval between segments, but at least 1 minute and at most 15. It fails if
+                                    the archive does not catch up, if the hashes differ, or if they cannot be compared,
+                                    for example while the cluster's last compaction is not archived yet.\
                                     """)
                                 .flags(state)
                                 .flags(Flag.string(

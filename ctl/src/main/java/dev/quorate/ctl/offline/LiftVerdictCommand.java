@@ -17,11 +17,12 @@ final class LiftVerdictCommand {
     static Command create() {
         return new Command("lift-verdict <member id>", "Accepts the data of a member that a majority has outvoted")
                 .description("""
-                        Accepts the data of a member that a majority has outvoted. That member may then lead, write
-                        backups, and overwrite the data of its peers with a snapshot. Use it if no good copy is left.
+                    Accepts the data of an outvoted member, whose data has diverged from a majority's. That member may
+                    then lead, write backups, and overwrite the data of its peers with a snapshot. Use it if no good
+                    copy is left (docs/operators/troubleshooting.md#an-outvoted-member).
 
-                        It needs no quorum and no login, only write access to the data directory of one member.\
-                        """)
+                    It needs no quorum and no login, only write access to the data directory of one member.\
+                    """)
                 .flags(Flag.string("data-dir", "", "data directory of any member, which may be running")
                         .mandatory())
                 .runs(LiftVerdictCommand::run);

@@ -25,9 +25,9 @@ final class RecoverCommand {
                     Continues a cluster with the autopilot from one survivor, after its quorum is lost for good.
                     Run it on the machine of that instance. It needs no login, only write access to the data directory.
 
-                    Without --yes, it shows the log of each reachable instance and changes nothing. It refuses if a
+                    Without --yes, it shows the log of each reachable instance and changes nothing. It fails if a
                     leader or a newer log is reachable. If the instance is stopped, its next startup does the recovery.
-                    An instance that is no seed writes a snapshot for --initial-snapshot instead.\
+                    An instance that is not a seed writes a snapshot for --initial-snapshot instead.\
                     """)
                 .flags(
                         Flag.string("data-dir", "", "data directory of the survivor, which may be running")

@@ -51,10 +51,19 @@ final class SnapshotRestoreCommand {
                     Creates the data directory of a new cluster from a snapshot of etcd or Quorate.
 
                     Restore each member of the new cluster from the same file, with its own --name and
-                    --initial-advertise-peer-urls, and with the same --initial-cluster.
+                    --initial-advertise-peer-urls, and with the same --initial-cluster. If the command is interrupted,
+                    run it again. Quorate rejects a half-restored directory, but etcd would start on it with no data.
 
-                        With --database-url, it instead restores the current keys, leases, users and roles into a
-                        store in PostgreSQL that was never written. Run it once, before any instance starts.\
+                    With --database-url, it instead restores into a store in PostgreSQL that was never written, and
+                    rejects the flags of a data directory. Run it once, before any instance starts.
+
+                    - Current keys keep their revisions. Users and roles are kept, and leases get their full TTL.
+                      History, members, alarms and a pending downgrade are dropped.
+                    - The store's revision exceeds the snapshot's, plus any --bump-revision.
+                    - An interrupted restore leaves the store empty or complete. --dry-run does not contact the
+                      database.
+                    - The quota is at least twice the data's size, unless an instance sets --quota-backend-bytes. Above
+                      32 MiB, the command prints the heap that an instance needs without a storage engine on disk.\
                     """)
                 .flags(
                         Flag.string(

@@ -26,15 +26,22 @@ final class StorageCommands {
         return new Command("storage <subcommand>", "Checks and converts the storage of stopped members")
                 .add(
                         new Command("check [data-dir]", "Verifies all checksums of a data directory")
+                                .description("""
+                                    Verifies the checksums of the store, and of the WAL since the last Raft snapshot.
+                                    It fails if the WAL is missing or truncated, but tolerates an incomplete last
+                                    write.\
+                                    """)
                                 .flags(DataDirs.DATA_DIR, DataDirs.WAL_DIR)
                                 .runs(StorageCommands::check),
                         new Command("convert [data-dir]", "Changes the storage engine of a data directory")
                                 .description("""
-                                    Changes the storage engine of a Quorate or etcd data directory.
-                                    With --to=rocksdb, also gives a rocksdb store of release 0.0.7 or earlier the new layout.
+                                    Changes the storage engine of a Quorate or etcd data directory. It needs room for
+                                    the old and the new store at the same time. With --to=rocksdb, it also gives an
+                                    older rocksdb store the current layout.
 
-                                    If the command is interrupted, the member starts with either the old or the new store.
-                                    If the directory holds two stores, the newer one is converted and the other is renamed.\
+                                    If the command is interrupted, the member starts with either the old or the new
+                                    store. If the directory holds two stores, the newer one is converted and the other
+                                    is renamed.\
                                     """)
                                 .flags(
                                         DataDirs.DATA_DIR,

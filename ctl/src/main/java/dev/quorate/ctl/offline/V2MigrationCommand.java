@@ -31,12 +31,30 @@ final class V2MigrationCommand {
     static Command create() {
         return new Command("migrate", "Migrates keys in a v2 store to a mvcc store")
                 .description("""
-                    Converts the v2 data of a stopped etcd member (etcd 2.0 to 3.5) to v3 keys.
+                    Converts the v2 data of a stopped etcd member (etcd 2.0 to 3.5) to v3 keys. Stop all members of the
+                    cluster first, and migrate each of them. The old data is kept in member.v2, and all v3 data stays.
+                    See docs/operators/migrating-from-v2.md.
 
-                    Stop all members of the cluster first, and migrate each of them. The old data is kept in member.v2.
+                    - Each v2 key with a value becomes a v3 key. Bytes that are not valid UTF-8 become U+FFFD.
+                    - The created index and the modified index become the create revision and the mod revision. If the
+                      v3 store was ever written to, its latest revision is added to both.
+                    - By default, a key with a TTL no longer expires. --ttl=lease attaches a lease with the remaining
+                      time, and --ttl=drop leaves the key out.
+                    - Empty directories disappear. --report lists them, and quotes a name that has a space or a special
+                      character.
+                    - --with-auth keeps authentication enabled, for v3 clients too, but v3 has no anonymous guest
+                      access. If the v3 store has authentication enabled, it stays enabled and covers the migrated
+                      keys.
+                    - The keys outside --prefix, which has no wildcards, cannot be migrated in a second run.
 
-                    With --from, copies the keys of a running v2 cluster to the cluster at --endpoints instead, and
-                    follows all changes until the command is stopped.\
+                    With --from, it instead copies the keys of a running v2 cluster to the cluster at --endpoints, and
+                    follows all changes until it is stopped. It tries the URLs in turn. Several copies can run if their
+                    prefixes do not overlap. A copied key is deleted when its original expires, and --ttl=lease grants
+                    the leases when the copy ends.
+
+                    --user, --cacert, --cert and --key apply to the new cluster. The user needs read and write
+                    permission on the copied prefix, and on the prefix "quorate.migrate-v2", where the command saves
+                    its progress.\
                     """)
                 .flags(
                         Flag.string("data-dir", "", "Path to the data directory"),
@@ -56,7 +74,7 @@ final class V2MigrationCommand {
                                 "keep v2 authentication, users and roles; =false lets a protected store become open"),
                         Flag.bool("with-hidden", "also migrate hidden keys and directories, whose names begin with _"),
                         Flag.strings("from", "", "client URLs of a running v2 cluster to copy from"),
-                        Flag.string("from-cacert", "", "CA bundle for verifying the certificates of the v2 cluster"),
+                        Flag.string("from-cacert", "", "CA bundle of the v2 cluster; defaults to the system's CAs"),
                         Flag.string("from-cert", "", "client certificate file for the v2 cluster"),
                         Flag.string("from-key", "", "private key file for --from-cert"),
                         Flag.string("report", "", "write a list of everything that is not migrated to this file"),

@@ -46,11 +46,41 @@ public final class RollbackCommand {
         return new Command("rollback <key>", "Returns keys to their state at a revision or in a snapshot")
                 .description("""
                     Returns keys to their state at a revision or in a snapshot. Without --yes, it only lists the keys
-                    that it would restore, change and delete.
+                    that it would restore, change and delete. It needs read and write permission for the keys.
 
-                    It skips keys that had a lease, and keys that another client changes while it runs. Before its first
-                    write, it saves the old and the new values to a plan file, for --resume and --undo, and checks that
-                    they fit the quotas. The plan records each write, and an undo reverts only those.\
+                    A rollback adds revisions, and is not atomic. It writes in key order, in transactions of up to 128
+                    keys or 1 MiB, and watchers see ordinary puts and deletes. A restored key has a new create
+                    revision, and version 1. Users, roles and leases are not rolled back. It skips these keys:
+
+                    - A key whose old lease is still alive. Do not restore a lock with --with-leases, because it would
+                      block other clients until its lease expires.
+                    - A key whose old lease is gone, even if a client had deleted the key before. 'export --rev' still
+                      shows its value.
+                    - A key that did not exist in the old state, and has a lease now. In contrast, a key that existed
+                      without a lease gets its old value back, and loses its current lease.
+                    - A key that another client changes after the rollback has read it. To overwrite the key, start a
+                      new rollback.
+                    - A key in doubt, whose last writer is unknown (docs/operators/undo.md#keys-in-doubt).
+
+                    With --yes, it writes all other keys. The exit code is 1 if it has skipped a key for one of the
+                    last two reasons, or if no key is back in its old state because of leases. It is also 1 if the key
+                    or prefix exists neither in the old state nor in the history since then.
+
+                    Before its first write, it checks that the writes fit the store's quota and the prefix quotas. The
+                    check cannot foresee other clients' writes, and assumes that the store neither compresses values
+                    nor reuses free space. Only root can read the prefix quotas, so other users fail at the first
+                    transaction that exceeds one. The rollback also fails before its first write if an old or a current
+                    value is within about 100 bytes of --max-request-bytes.
+
+                    It first saves the current and the new values to a plan file, in which it then records each write.
+                    The file must be writable, and works for one command at a time, with one cluster. To write exactly
+                    the changes of a preview, run the preview with --plan, and then --resume with --yes. Repeating a
+                    command with the same --plan resumes it. A new rollback needs another plan file.
+
+                    A rollback or an undo is finished once it has written or skipped every key. If you run it again, it
+                    writes nothing, and exits with code 0 unless keys are still in doubt. After an undo, --resume
+                    fails. --resume and --undo check the history of a missing key, but restore it despite a deletion
+                    that happens while the command runs, or while one of its timed-out transactions is still in flight.\
                     """)
                 .flags(
                         KeySource.REVISION,
