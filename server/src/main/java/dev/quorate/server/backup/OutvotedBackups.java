@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records the verdicts in the location, since a restore has no cluster to ask, and decides whether they call for a full
  * backup. Only {@link #writeMarkers} blocks. The monitor guards all state, and is not held during I/O.
+ *
+ * <p>A marker is an empty object, and stays when the verdict is lifted. The outvoted member writes no full backup and
+ * deletes nothing, but archives the log while it leads. Any other leader writes a full backup at once. A backup during
+ * a {@code CORRUPT} alarm does not count, so the leader writes another after the alarm. Until then, the retention
+ * deletes only if space is short, and keeps the latest backup without a marker and the log from there on.
  */
 final class OutvotedBackups {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);

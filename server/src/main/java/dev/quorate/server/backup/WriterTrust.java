@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the latest full backup may have data that the cluster has since discarded. An operator can replace a
  * wrong member without a verdict, so every replacement counts. Thread-safe, and does not block.
  *
+ * <p>The leader notices within a minute that a member was removed (even a learner, which may once have led and archived
+ * wrong revisions), that the backup's writer has installed a snapshot or started empty, or that a verdict was lifted.
+ * It does not notice store files that were exchanged by hand, nor new data on a former leader that stays a member and
+ * has not written the latest full backup.
+ *
  * <p>A new backup of the leader ends every doubt: it has the highest serial, the leader's current data, and the removed
  * members and lifted verdicts in its record. So restarts and leader changes neither miss nor repeat a backup, even if
  * the index does not advance.

@@ -17,6 +17,16 @@ import org.apiguardian.api.API;
  * <p>A file is <em>near</em> if it shares a peer address with the seeds, has no record, or is of the chosen timeline.
  * The restored state must supersede each near file. Any other file may be of a drill, so it never wins. But it may also
  * be of this cluster after a move, so it can make the seeds wait. Clocks decide only about waiting.
+ *
+ * <p>The seeds wait if the location also has one of these timelines:
+ *
+ * <ul>
+ *   <li>A near one with writes that the latest one lacks, even if only in segments. It is ignored if it has another
+ *       token and {@code --initial-snapshot} names a file.
+ *   <li>One at other addresses that was restored from the seeds' timeline, unless that has written since.
+ *   <li>One at other addresses that has the seeds' token and has written later, unless it or its first ancestor began
+ *       empty at other addresses.
+ * </ul>
  */
 @API(status = API.Status.INTERNAL)
 public record BackupRanking(List<KnownSnapshot> all, BackupOwner seeds, TimelineSelection selection) {
