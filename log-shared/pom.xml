@@ -19,7 +19,6 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-member</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-member</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

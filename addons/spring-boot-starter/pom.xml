@@ -84,6 +84,7 @@
             <dependency>org.reactivestreams:reactive-streams</dependency>
             <dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
             <dependency>dev.quorate:quorate-server</dependency> <!-- these are found at run time -->
+            <dependency>dev.quorate:quorate-member</dependency>
             <dependency>dev.quorate:quorate-log-postgres</dependency>
             <dependency>dev.quorate:quorate-raft-spi</dependency>
             <dependency>com.zaxxer:HikariCP</dependency>
