@@ -32,12 +32,14 @@ class PictureTest {
 
     @Test
     void namesPortsThatTheCoreDeclares() throws IOException {
-        try (Stream<Path> files = Stream.concat(
-                Files.walk(TOP.resolve("core-api/src/main")), Files.walk(TOP.resolve("raft-spi/src/main")))) {
-            assertThat(matches("([A-Z][a-z]\\w+)", picture).stream().map(port -> port + ".java"))
+        try (Stream<Path> api = Files.walk(TOP.resolve("core-api/src/main"));
+                Stream<Path> spi = Files.walk(TOP.resolve("raft-spi/src/main"))) {
+            List<String> files = Stream.concat(api, spi)
+                    .map(file -> String.valueOf(file.getFileName()))
+                    .toList();
+            assertThat(matches("([A-Z][a-z]\\w+)", picture))
                     .isNotEmpty()
-                    .isSubsetOf(files.map(file -> String.valueOf(file.getFileName()))
-                            .toList());
+                    .allSatisfy(port -> assertThat(files).contains(port + ".java"));
         }
     }
 
