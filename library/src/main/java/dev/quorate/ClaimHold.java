@@ -15,10 +15,10 @@ final class ClaimHold implements Hold {
     private final CompletionStage<Void> lost;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    ClaimHold(Claim claim, Tenure tenure) {
+    ClaimHold(Claim claim, ClaimScope scope) {
         this.claim = claim;
-        client = tenure.context.client();
-        lost = tenure.forUser(claim.lost());
+        client = scope.context.client();
+        lost = scope.forUser(claim.lost());
     }
 
     @Override

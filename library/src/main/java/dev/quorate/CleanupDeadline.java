@@ -46,7 +46,7 @@ final class CleanupDeadline {
             if (shared <= 0) {
                 reportOnce();
                 return;
-            } else if (!Tenure.await(cleanup, Math.min(left, shared))) {
+            } else if (!ClaimScope.await(cleanup, Math.min(left, shared))) {
                 return;
             } else if (cleanup.isDone()) {
                 answered();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A candidate that runs its task on a new thread for each term. Thread-safe. */
 final class Leadership implements Subscription, Tracked {
-    private final Tenure tenure;
+    private final ClaimScope scope;
     private final String name;
     private final LeaderTask task;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
@@ -23,17 +23,17 @@ final class Leadership implements Subscription, Tracked {
     private Leadership(Context context, Bytes name, LeaderTask task) {
         this.name = name.toUtf8();
         this.task = task;
-        tenure = new Tenure(context, "the candidate of", name);
-        ended = tenure.forUser(over);
+        scope = new ClaimScope(context, "the candidate of", name);
+        ended = scope.forUser(over);
     }
 
     static Subscription start(Context context, Bytes name, Bytes value, LeaderTask task) {
         Leadership leadership = new Leadership(context, name, task);
-        Tenure tenure = leadership.tenure;
+        ClaimScope scope = leadership.scope;
         context.track(leadership);
         var unused = leadership.over.whenComplete((done, failure) -> context.untrack(leadership));
-        tenure.begin();
-        tenure.endWith(tenure.claims.lead(context.services(), name, value, leadership::begin), leadership.over);
+        scope.begin();
+        scope.closeAfter(scope.claims.lead(context.services(), name, value, leadership::begin), leadership.over);
         return leadership;
     }
 
@@ -56,11 +56,11 @@ final class Leadership implements Subscription, Tracked {
     private void run(Claim claim, CompletableFuture<Void> returned) {
         try {
             if (claim.isHeld()) {
-                task.run(new ClaimHold(claim, tenure));
+                task.run(new ClaimHold(claim, scope));
             }
         } catch (Exception e) {
             if (claim.isHeld() && !isClosing()) {
-                tenure.log.warn("gives up the leadership, because its task has failed", e);
+                scope.log.warn("gives up the leadership, because its task has failed", e);
             }
         } finally {
             returned.complete(null);
@@ -68,7 +68,7 @@ final class Leadership implements Subscription, Tracked {
     }
 
     private synchronized boolean isClosing() {
-        return closing || tenure.context.isClosed();
+        return closing || scope.context.isClosed();
     }
 
     /** Returns the latest term, unless its own task asks. */
@@ -98,14 +98,14 @@ final class Leadership implements Subscription, Tracked {
     @Override
     public void awaitCode() {
         // The other half of the time is for the revocations.
-        awaitTask(tenure.context.closingNanosLeft() - tenure.context.client().limitNanos / 2);
+        awaitTask(scope.context.closingNanosLeft() - scope.context.client().limitNanos / 2);
     }
 
     /** Lets the task return while the leadership still holds, so that the next leader does not overlap with it. */
     private void awaitTask(long waitNanos) {
         Term last = termOfOtherThread();
         if (last != null) {
-            Tenure.await(last.returned, waitNanos);
+            ClaimScope.await(last.returned, waitNanos);
         }
     }
 
@@ -118,8 +118,8 @@ final class Leadership implements Subscription, Tracked {
     public void close() {
         if (!over.isDone()) {
             stopCode();
-            awaitTask(tenure.context.client().limitNanos);
-            tenure.end();
+            awaitTask(scope.context.client().limitNanos);
+            scope.closeAndWait();
         }
     }
 }

@@ -27,12 +27,12 @@ final class Locking {
     private static final Bytes PROCESS_NAME = Bytes.utf8(ProcessHandle.current().pid() + "@" + hostName());
 
     private final Context context;
-    private final Tenure tenure;
+    private final ClaimScope scope;
     private final long startNanos;
 
     private Locking(Context context, Bytes name) {
         this.context = context;
-        tenure = new Tenure(context, "the lock", name);
+        scope = new ClaimScope(context, "the lock", name);
         startNanos = context.scheduler().nanos();
     }
 
@@ -42,7 +42,7 @@ final class Locking {
             throw new InterruptedException();
         }
         Locking call = new Locking(context, name);
-        call.tenure.begin();
+        call.scope.begin();
         Hold hold = null;
         long cleanupNanos = CLEANUP_NANOS;
         try {
@@ -51,7 +51,7 @@ final class Locking {
             return Optional.ofNullable(hold);
         } finally {
             if (hold == null) {
-                call.tenure.end(Math.min(cleanupNanos, context.client().limitNanos));
+                call.scope.close(Math.min(cleanupNanos, context.client().limitNanos));
             }
         }
     }
@@ -65,7 +65,7 @@ final class Locking {
                 waitNanos == 0 ? client.limitNanos : Math.max(waitNanos, Math.min(leastNanos, client.limitNanos));
         LockQueues.Target lock = new LockQueues.Target(context.storedKey(Bytes.EMPTY), name, PROCESS_NAME);
         LockQueues.Waiter waiter =
-                tenure.claims.await(client.lockQueues, lock, context.services(), () -> left(waitNanos) > 0);
+                scope.claims.await(client.lockQueues, lock, context.services(), () -> left(waitNanos) > 0);
         try {
             context.await(waiter.answered(), left(answerNanos));
             context.await(waiter.ended(), left(waitNanos));
@@ -80,8 +80,8 @@ final class Locking {
         if (claim == null) {
             return null;
         }
-        var unused = claim.revoked().whenComplete((done, failure) -> tenure.end(0));
-        return new ClaimHold(claim, tenure);
+        var unused = claim.revoked().whenComplete((done, failure) -> scope.close(0));
+        return new ClaimHold(claim, scope);
     }
 
     private static String hostName() {

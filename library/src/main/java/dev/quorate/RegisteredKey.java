@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 final class RegisteredKey implements Registration {
     private final Context context;
     private final Bytes key;
-    private final Tenure tenure;
+    private final ClaimScope scope;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final CompletionStage<Void> ended;
     private final Lock writing = new ReentrantLock();
@@ -33,8 +33,8 @@ final class RegisteredKey implements Registration {
         this.context = context;
         this.key = key;
         this.value = CompletableFuture.completedFuture(value);
-        tenure = new Tenure(context, "the registration of", key);
-        ended = tenure.forUser(over);
+        scope = new ClaimScope(context, "the registration of", key);
+        ended = scope.forUser(over);
     }
 
     /** Returns when the key is written. After a failure, a key that may have been written is deleted. */
@@ -43,21 +43,21 @@ final class RegisteredKey implements Registration {
             throw Context.interrupted(new InterruptedException(), false);
         }
         RegisteredKey started = new RegisteredKey(context, key, value);
-        Tenure tenure = started.tenure;
-        tenure.begin();
-        StandingClaim claim = tenure.claims.register(context.services(), key, () -> started.value, started::onLease);
+        ClaimScope scope = started.scope;
+        scope.begin();
+        StandingClaim claim = scope.claims.register(context.services(), key, () -> started.value, started::onLease);
         try {
             context.await(claim.entered(), context.client().limitNanos);
-            tenure.endWith(claim, started.over);
+            scope.closeAfter(claim, started.over);
             return started;
         } catch (InterruptedException e) {
-            tenure.end(0);
+            scope.close(0);
             throw Context.interrupted(e, true);
         } catch (TimeoutException e) {
-            tenure.end(0);
+            scope.close(0);
             throw context.timeout(started.lease != 0); // without a lease, the key was not sent
         } catch (QuorateException e) {
-            tenure.end(0);
+            scope.close(0);
             context.requireOpen();
             throw e;
         }
@@ -134,7 +134,7 @@ final class RegisteredKey implements Registration {
     @Override
     public void close() {
         if (!over.isDone()) {
-            tenure.end();
+            scope.closeAndWait();
         }
     }
 }

@@ -12,15 +12,19 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The claims of one call of lock, lead or register. The close of their context ends them. Thread-safe. */
-final class Tenure implements Tracked {
+/**
+ * Owns the claims of one call of lock, lead or register, and revokes their leases when it is closed. Thread-safe.
+ *
+ * <p>That call closes it, or else the closing {@link Context} does, with {@link #release} and {@link #awaitRelease}.
+ */
+final class ClaimScope implements Tracked {
     final Context context;
     final Claims claims;
     final WorkLog log;
-    private volatile boolean ending;
+    private volatile boolean closing;
 
     /** Creates it; {@link #begin} must follow. The kind and the name are the subject in the log. */
-    Tenure(Context context, String kind, Bytes name) {
+    ClaimScope(Context context, String kind, Bytes name) {
         this.context = context;
         log = context.log(kind, name).onSuccess(context.client().cleanup::answered);
         claims = new Claims(
@@ -37,26 +41,26 @@ final class Tenure implements Tracked {
 
     @Override
     public void recover() {
-        if (ending) {
-            end(0);
+        if (closing) {
+            close(0);
         }
         claims.recover();
     }
 
     @Override
     public void release() {
-        end(0);
+        close(0);
     }
 
     @Override
     public void awaitRelease() {
-        end(context.closingNanosLeft());
+        close(context.closingNanosLeft());
         claims.abandon();
     }
 
     /** Ends the claims, and waits some time for their revocations. Those go on until the context is closed. */
-    void end(long waitNanos) {
-        ending = true;
+    void close(long waitNanos) {
+        closing = true;
         try {
             CompletableFuture<Void> revoked = claims.close().whenComplete((done, failure) -> context.untrack(this));
             context.client().cleanup.await(revoked, waitNanos);
@@ -67,8 +71,8 @@ final class Tenure implements Tracked {
     }
 
     /** Ends the claims, and waits for the time limit at most. */
-    void end() {
-        end(context.client().limitNanos);
+    void closeAndWait() {
+        close(context.client().limitNanos);
     }
 
     /**
@@ -93,10 +97,10 @@ final class Tenure implements Tracked {
         return true;
     }
 
-    /** Ends when a standing claim does, and passes its outcome on. */
-    void endWith(StandingClaim claim, CompletableFuture<Void> outcome) {
+    /** Closes this once a standing claim has ended, and passes its outcome on. */
+    void closeAfter(StandingClaim claim, CompletableFuture<Void> outcome) {
         var unused = claim.ended().whenComplete((done, failure) -> {
-            end(0);
+            close(0);
             if (failure == null) {
                 outcome.complete(null);
             } else {
