@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that one member knows from the comparison of writes. It is saved, and sent to peers. Not thread-safe.
  *
- * <p>The fields are the differences (1), the rulings (2), the owner (3), the installed snapshot (4), the received ones
+ * <p>The fields are the differences (1), the verdicts (2), the owner (3), the installed snapshot (4), the received ones
  * (5), the equalled peers (6) and the loss of an earlier record (7). Release 0.0.7 knows only the first, and 0.0.8 the
  * first five.
  */
@@ -26,7 +26,7 @@ public final class ComparisonRecord {
     private static final int ID_LIST_FIELD = 5;
 
     final Map<Long, Difference> differences = new TreeMap<>(); // by peer
-    final Map<Long, Ruling> rulings = new TreeMap<>(); // by member
+    final Map<Long, VerdictState> verdicts = new TreeMap<>(); // by member
     final Map<Long, Long> received = new TreeMap<>(); // the senders of snapshots that Raft may still install, by index
     final Map<Long, Long> equalled = new TreeMap<>(); // see DataOrigin
     boolean incomplete; // whether an earlier record was unreadable
@@ -36,14 +36,14 @@ public final class ComparisonRecord {
 
     /** Returns whether a verdict on a member stands. */
     public boolean isOutvoted(long member) {
-        Ruling ruling = rulings.get(member);
-        return ruling != null && ruling.stands();
+        VerdictState verdict = verdicts.get(member);
+        return verdict != null && verdict.stands();
     }
 
     /** Returns whether an operator has lifted the latest verdict on a member. */
     public boolean isLifted(long member) {
-        Ruling ruling = rulings.get(member);
-        return ruling != null && ruling.lifted();
+        VerdictState verdict = verdicts.get(member);
+        return verdict != null && verdict.lifted();
     }
 
     /** Returns the member in whose data directory this record is stored; 0 if that is not known. */
@@ -53,7 +53,7 @@ public final class ComparisonRecord {
 
     /** Returns the members on which a verdict stands. */
     public List<Long> outvoted() {
-        return rulings.keySet().stream().filter(this::isOutvoted).toList();
+        return verdicts.keySet().stream().filter(this::isOutvoted).toList();
     }
 
     /**
@@ -61,19 +61,19 @@ public final class ComparisonRecord {
      * also end it when they remove the owner, but its data is then still wrong.
      */
     public void learn(ComparisonRecord other) {
-        other.rulings.values().stream()
+        other.verdicts.values().stream()
                 .filter(one -> one.stands() || one.lifted() || one.member() != owner || !isOutvoted(owner))
                 .forEach(this::learn);
     }
 
-    void learn(Ruling ruling) {
-        rulings.merge(ruling.member(), ruling, Ruling::merge);
+    void learn(VerdictState verdict) {
+        verdicts.merge(verdict.member(), verdict, VerdictState::merge);
     }
 
     /** Returns a record that has only the lifted verdicts, including that on this member. */
     public Bytes lifting(long member) {
         ComparisonRecord lifts = new ComparisonRecord();
-        rulings.values().stream()
+        verdicts.values().stream()
                 .filter(one -> one.lifted() || one.member() == member)
                 .forEach(one -> lifts.learn(one.asLifted()));
         return lifts.encode();
@@ -102,24 +102,24 @@ public final class ComparisonRecord {
     }
 
     /** Returns whether the owner's hash has led to a verdict that is now lifted, and both sides keep their data. */
-    boolean stillDiffers(@Nullable Ruling ruling) {
-        return ruling != null
-                && ruling.lifted()
-                && ruling.isByHash()
-                && ruling.majority().contains(owner)
-                && snapshotIndex <= ruling.last()
-                && equalled.getOrDefault(ruling.member(), 0L) < ruling.last();
+    boolean stillDiffers(@Nullable VerdictState verdict) {
+        return verdict != null
+                && verdict.lifted()
+                && verdict.isByHash()
+                && verdict.majority().contains(owner)
+                && snapshotIndex <= verdict.last()
+                && equalled.getOrDefault(verdict.member(), 0L) < verdict.last();
     }
 
     void begin(long member, long after, long last, Set<Long> majority) {
-        Ruling known = rulings.get(member);
-        learn(new Ruling(member, known == null ? 1 : known.round() + 1, after, last, Long.MAX_VALUE, false, majority));
+        VerdictState known = verdicts.get(member);
+        learn(new VerdictState(member, known == null ? 1 : known.round() + 1, after, last, Long.MAX_VALUE, false, majority));
     }
 
     Bytes encode() {
         ProtoWriter out = new ProtoWriter();
         differences.values().forEach(one -> nest(out, 1, one::write));
-        rulings.values().forEach(one -> nest(out, 2, one::write));
+        verdicts.values().forEach(one -> nest(out, 2, one::write));
         if (snapshotIndex > 0) {
             nest(out, 4, inner -> inner.varint(1, snapshotIndex).varint(2, snapshotSender));
         }
@@ -128,7 +128,7 @@ public final class ComparisonRecord {
         equalled.forEach(
                 (peer, epoch) -> nest(out, 6, inner -> inner.varint(1, peer).varint(2, epoch)));
         out.bool(7, incomplete);
-        boolean empty = differences.isEmpty() && rulings.isEmpty() && snapshotIndex == 0 && received.isEmpty();
+        boolean empty = differences.isEmpty() && verdicts.isEmpty() && snapshotIndex == 0 && received.isEmpty();
         return empty ? Bytes.EMPTY : out.varint(3, owner).toBytes();
     }
 
@@ -147,7 +147,7 @@ public final class ComparisonRecord {
                     Difference one = Difference.read(in.message());
                     record.differences.put(one.peer(), one);
                 }
-                case 2 -> record.learn(Ruling.read(in.message()));
+                case 2 -> record.learn(VerdictState.read(in.message()));
                 case 3 -> record.owner = in.varint();
                 case 4 -> {
                     long[] fields = numbers(in.message(), new TreeSet<>());

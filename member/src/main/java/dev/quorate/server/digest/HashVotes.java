@@ -128,9 +128,9 @@ public final class HashVotes {
             current.computeIfPresent(id, (same, hash) -> replaced || last.isStale(hash) ? null : hash);
         });
         ComparisonRecord record = keeper.current();
-        Map<Long, Long> lifted = record.rulings.values().stream()
-                .filter(Ruling::lifted)
-                .collect(Collectors.toMap(Ruling::member, Ruling::last));
+        Map<Long, Long> lifted = record.verdicts.values().stream()
+                .filter(VerdictState::lifted)
+                .collect(Collectors.toMap(VerdictState::member, VerdictState::last));
         return new Blame(members.size(), current, origins, Set.copyOf(record.outvoted()), lifted);
     }
 

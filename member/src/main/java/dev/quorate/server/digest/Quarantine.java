@@ -66,7 +66,7 @@ public final class Quarantine implements SnapshotGuard {
 
     /** Returns whether a peer is in the majority that has outvoted this member. */
     public boolean isOutvotedBy(long peer) {
-        Ruling own = keeper.current().rulings.get(cluster.memberId());
+        VerdictState own = keeper.current().verdicts.get(cluster.memberId());
         return own != null && own.majority().contains(peer);
     }
 
@@ -78,7 +78,7 @@ public final class Quarantine implements SnapshotGuard {
     public boolean mayTakeOver(long peer) {
         boolean informed = keeper.isInformed(peer);
         ComparisonRecord record = keeper.current();
-        boolean agrees = !record.rulings.containsKey(peer) // otherwise it is outvoted, or has new data
+        boolean agrees = !record.verdicts.containsKey(peer) // otherwise it is outvoted, or has new data
                 && record.differences.values().stream()
                         .anyMatch(one -> one.agreeing().contains(peer));
         return !record.isOutvoted(peer) && (isOutvotedBy(peer) || (informed && !agrees));
@@ -102,8 +102,8 @@ public final class Quarantine implements SnapshotGuard {
 
     /** Returns an ID for each lifted verdict. The records of backups store these IDs. */
     public Set<Long> lifts() {
-        return keeper.current().rulings.values().stream()
-                .filter(Ruling::lifted)
+        return keeper.current().verdicts.values().stream()
+                .filter(VerdictState::lifted)
                 .map(one -> one.member() + one.round())
                 .collect(Collectors.toSet());
     }
@@ -142,7 +142,7 @@ public final class Quarantine implements SnapshotGuard {
         ComparisonRecord record = keeper.current();
         return !alarms.apply(AlarmType.CORRUPT).isEmpty()
                 || !record.differences.keySet().stream().allMatch(this::isOutvoted)
-                || record.rulings.values().stream()
+                || record.verdicts.values().stream()
                         .anyMatch(one ->
                                 record.stillDiffers(one) && !cluster.removed().test(one.member()));
     }
@@ -151,8 +151,8 @@ public final class Quarantine implements SnapshotGuard {
     private boolean isChosen() {
         ComparisonRecord record = keeper.current();
         return record.isLifted(cluster.memberId())
-                && record.rulings.values().stream()
-                        .filter(Ruling::lifted)
+                && record.verdicts.values().stream()
+                        .filter(VerdictState::lifted)
                         .flatMap(one -> one.majority().stream())
                         .anyMatch(cluster.names().get()::containsKey);
     }
@@ -160,7 +160,7 @@ public final class Quarantine implements SnapshotGuard {
     /** An alarm outlasts the verdict that came with it, so it accuses only a member that has had no verdict. */
     private boolean mayReceive(long followerId) {
         boolean accused = alarms.apply(AlarmType.CORRUPT).stream().anyMatch(one -> one.memberId() == cluster.memberId())
-                && !keeper.current().rulings.containsKey(cluster.memberId());
+                && !keeper.current().verdicts.containsKey(cluster.memberId());
         return mayOverwrite(followerId) || (filled.contains(followerId) && maySend() && !accused);
     }
 
@@ -226,22 +226,22 @@ public final class Quarantine implements SnapshotGuard {
     /** Returns a problem for each verdict, for each difference that none explains, and for each waiting follower. */
     public List<Problem> problems() {
         ComparisonRecord record = keeper.current();
-        if (record.differences.isEmpty() && record.rulings.isEmpty() && waiting.isEmpty()) {
+        if (record.differences.isEmpty() && record.verdicts.isEmpty() && waiting.isEmpty()) {
             return List.of();
         }
         Map<Long, String> names = new TreeMap<>(cluster.names().get());
         List<Problem> found = new ArrayList<>();
         names.forEach((id, name) -> {
             String subject = Long.toHexString(id);
-            Ruling ruling = record.rulings.get(id);
+            VerdictState verdict = record.verdicts.get(id);
             Difference one = record.differences.get(id);
-            if (ruling != null && ruling.stands()) {
-                found.add(ProblemCode.HASHES_MINORITY.of(subject, ruling.cause(name)));
+            if (verdict != null && verdict.stands()) {
+                found.add(ProblemCode.HASHES_MINORITY.of(subject, verdict.cause(name)));
             } else if (one != null && maySend()) {
                 String self = names.getOrDefault(cluster.memberId(), "this member");
                 found.add(ProblemCode.HASHES_DIFFER.of(
                         subject, Difference.describe(one.after(), one.last(), name, self)));
-            } else if (record.stillDiffers(ruling) && maySend()) {
+            } else if (record.stillDiffers(verdict) && maySend()) {
                 found.add(ProblemCode.HASHES_DIFFER.of(
                         subject, "its keys differ from those of " + name + ", whose verdict was lifted"));
             }

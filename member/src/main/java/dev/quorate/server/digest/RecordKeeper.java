@@ -82,7 +82,7 @@ final class RecordKeeper {
     /** Returns whether a peer is known to have the same verdicts. */
     synchronized boolean isInformed(long peer) {
         ComparisonRecord theirs = peers.get(peer);
-        return current.rulings.equals(theirs == null ? Map.of() : theirs.rulings);
+        return current.verdicts.equals(theirs == null ? Map.of() : theirs.verdicts);
     }
 
     /** Changes the record in memory, after taking over the verdicts of a peer. */
@@ -99,7 +99,7 @@ final class RecordKeeper {
         peers.keySet().removeIf(cluster.removed()::test);
         new VerdictRules(next, peers, cluster.names().get().keySet())
                 .apply(cluster.removed(), cluster.appliedIndex().getAsLong());
-        for (Ruling one : next.rulings.values()) {
+        for (VerdictState one : next.verdicts.values()) {
             if (!one.stands() && current.isOutvoted(one.member())) {
                 LOG.atWarn()
                         .addKeyValue("member-id", Long.toHexString(one.member()))

@@ -23,11 +23,11 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
 
     void apply(LongPredicate removed, long appliedIndex) {
         own.received.keySet().removeIf(index -> index <= appliedIndex);
-        own.rulings.replaceAll((id, one) -> one.stands() && id != own.owner && removed.test(id)
+        own.verdicts.replaceAll((id, one) -> one.stands() && id != own.owner && removed.test(id)
                 ? one.endedAt(Math.max(appliedIndex, one.last()) + 1)
                 : one);
         own.equalled.keySet().removeIf(removed::test);
-        for (Ruling one : own.rulings.values()) {
+        for (VerdictState one : own.verdicts.values()) {
             ComparisonRecord theirs = recordOf(one.member());
             if (own.stillDiffers(one) && theirs != null && theirs.snapshotIndex > one.last()) {
                 own.equalled.put(one.member(), one.last()); // ends the difference, but predates the peer's epoch
@@ -43,30 +43,30 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
                     own.differences.values().stream().filter(one::isLike).map(Difference::peer));
         }
         followSnapshot(); // a new verdict may concern the former data, or the sender
-        List<Ruling> oldest = own.rulings.values().stream()
+        List<VerdictState> oldest = own.verdicts.values().stream()
                 .filter(one -> !one.stands())
-                .sorted(Comparator.comparingLong(Ruling::until).reversed())
+                .sorted(Comparator.comparingLong(VerdictState::until).reversed())
                 .skip(ENDED_MAX)
                 .toList();
-        own.rulings.values().removeAll(oldest);
+        own.verdicts.values().removeAll(oldest);
     }
 
     /** After a snapshot, ends the verdict on this member's former data, and inherits any verdict on the sender. */
     private void followSnapshot() {
         long index = own.snapshotIndex;
-        Ruling mine = own.rulings.computeIfPresent(
+        VerdictState mine = own.verdicts.computeIfPresent(
                 own.owner,
                 (id, one) ->
                         one.stands() && (index > one.last() || isInheritedInError(one)) ? one.endedAt(index) : one);
-        Ruling sender = rulingOnSender(own);
+        VerdictState sender = verdictOnSender(own);
         if (sender != null && index >= sender.last() && (mine == null || mine.until() <= index)) {
             own.begin(own.owner, sender.after(), index, Set.of());
         }
     }
 
     /** A member can learn the verdict on its sender before it learns that the sender already had new data. */
-    private boolean isInheritedInError(Ruling mine) {
-        Ruling ended = own.rulings.get(own.snapshotSender);
+    private boolean isInheritedInError(VerdictState mine) {
+        VerdictState ended = own.verdicts.get(own.snapshotSender);
         ComparisonRecord sender = peers.get(own.snapshotSender);
         return mine.majority().isEmpty()
                 && ended != null
@@ -77,9 +77,9 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
     }
 
     /** Returns the verdict on the data from which a member has got its last snapshot. */
-    private @Nullable Ruling rulingOnSender(ComparisonRecord member) {
-        Ruling ruling = own.rulings.get(member.snapshotSender);
-        return ruling != null && !ruling.lifted() && member.snapshotIndex < ruling.until() ? ruling : null;
+    private @Nullable VerdictState verdictOnSender(ComparisonRecord member) {
+        VerdictState verdict = own.verdicts.get(member.snapshotSender);
+        return verdict != null && !verdict.lifted() && member.snapshotIndex < verdict.until() ? verdict : null;
     }
 
     /** Returns whether the outvoted side has new data, or one side has copied the other after a lifted verdict. */
@@ -87,7 +87,7 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
         long peer = difference.peer();
         boolean copied = hasCopied(own.owner, peer, difference) || hasCopied(peer, own.owner, difference);
         return Stream.of(own.owner, peer)
-                .flatMap(id -> Stream.ofNullable(own.rulings.get(id)))
+                .flatMap(id -> Stream.ofNullable(own.verdicts.get(id)))
                 .anyMatch(one -> one.lifted() ? copied : isBeforeReplacement(one.member(), difference));
     }
 
@@ -99,7 +99,7 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
     /** Begins a verdict if a majority of the members has written the same other rows, and may vote. */
     private void count(long odd, Difference range, Stream<Long> others) {
         long began = Math.min(range.after(), firstDifferenceOf(odd));
-        Ruling known = own.rulings.get(odd);
+        VerdictState known = own.verdicts.get(odd);
         if (!members.contains(odd) || (known != null && known.until() > began)) {
             return;
         }
@@ -132,8 +132,8 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
 
     /** The record of a peer that is down may still have a difference from data that is gone. */
     private boolean isBeforeReplacement(long member, Difference difference) {
-        Ruling ruling = own.rulings.get(member);
-        return ruling != null && !ruling.lifted() && !ruling.stands() && ruling.until() > difference.after();
+        VerdictState verdict = own.verdicts.get(member);
+        return verdict != null && !verdict.lifted() && !verdict.stands() && verdict.until() > difference.after();
     }
 
     private boolean mayVote(long member, long began) {
@@ -143,7 +143,7 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
         } else if (record == null) {
             return peers.containsKey(member);
         }
-        Ruling sender = rulingOnSender(record);
+        VerdictState sender = verdictOnSender(record);
         return record.snapshotIndex <= began
                 && (sender == null || sender.majority().contains(member));
     }

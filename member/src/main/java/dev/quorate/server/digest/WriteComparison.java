@@ -215,7 +215,7 @@ public final class WriteComparison {
                     if (!before.differences.containsKey(peer) && now.differences.containsKey(peer)) {
                         askPeers(); // compare with all peers now, since a restart would lose their checksums
                     }
-                    if (!before.rulings.equals(now.rulings)) {
+                    if (!before.verdicts.equals(now.verdicts)) {
                         informPeers();
                     }
                     keeper.syncLater();
@@ -288,9 +288,9 @@ public final class WriteComparison {
 
     /** Returns the verdicts that stand, and the latest ones that have ended without being lifted. */
     public List<Verdict> verdicts() {
-        return keeper.current().rulings.values().stream()
+        return keeper.current().verdicts.values().stream()
                 .filter(one -> !one.lifted())
-                .map(Ruling::verdict)
+                .map(VerdictState::toVerdict)
                 .toList();
     }
 }

@@ -37,14 +37,14 @@ class DifferencesFileTest {
                 HexFormat.of().parseHex("121008021004180520062801280330013807797a37c8"));
         DifferencesFile file = new DifferencesFile(member);
         ComparisonRecord record = ComparisonRecord.decode(file.read());
-        assertThat(record.rulings.values())
-                .containsExactly(new Ruling(2, 7, 4, 5, Long.MAX_VALUE, false, Set.of(1L, 3L)));
+        assertThat(record.verdicts.values())
+                .containsExactly(new VerdictState(2, 7, 4, 5, Long.MAX_VALUE, false, Set.of(1L, 3L)));
         assertThat(List.of(record.owner, record.snapshotIndex, record.snapshotSender))
                 .containsExactly(1L, 2L, 3L);
         assertThat(record.received).isEqualTo(Map.of(9L, 3L));
         assertThat(record.encode()).isEqualTo(file.read());
         assertThat(record.lifting(2)).isEqualTo(file.readLifts());
-        assertThat(ComparisonRecord.decode(file.readForRecovery()).rulings.values())
-                .containsExactly(new Ruling(2, 7, 4, 5, 6, true, Set.of(1L, 3L)));
+        assertThat(ComparisonRecord.decode(file.readForRecovery()).verdicts.values())
+                .containsExactly(new VerdictState(2, 7, 4, 5, 6, true, Set.of(1L, 3L)));
     }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class OutvotedSurvivorTest {
     private static final long ODD = 1;
     private static final long GOOD = 2;
-    private static final Ruling VERDICT = new Ruling(ODD, 1, 4, 5, Long.MAX_VALUE, false, Set.of(GOOD, 3L));
+    private static final VerdictState VERDICT = new VerdictState(ODD, 1, 4, 5, Long.MAX_VALUE, false, Set.of(GOOD, 3L));
 
     @Test
     void theGoodOneRecoversIfEitherKnowsTheVerdict() {
@@ -58,10 +58,10 @@ class OutvotedSurvivorTest {
         }
     }
 
-    private static Report report(long id, Ruling... rulings) {
+    private static Report report(long id, VerdictState... verdicts) {
         ComparisonRecord record = new ComparisonRecord();
         record.owner = id;
-        List.of(rulings).forEach(record::learn);
+        List.of(verdicts).forEach(record::learn);
         Member self = new Member(id, "m" + id, List.of(), List.of(), false);
         Lineage log = Lineage.of(7).endingAt(new Position(2, id == ODD ? 20 : 10));
         return new Report(

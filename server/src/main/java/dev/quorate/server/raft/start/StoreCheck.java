@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.raft.start;
 
-import dev.quorate.server.raft.start.StoreClaim.Verdict;
+import dev.quorate.server.raft.start.StoreClaim.Reaction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,20 +57,20 @@ final class StoreCheck {
     }
 
     /** Called before the answer to another instance is taken from {@link #own}. */
-    Verdict called(StoreClaim caller) {
-        Verdict verdict = judge(caller);
-        if (verdict == Verdict.WAIT) {
+    Reaction called(StoreClaim caller) {
+        Reaction reaction = judge(caller);
+        if (reaction == Reaction.WAIT) {
             round++;
             pending.addAll(urls);
         }
-        return verdict;
+        return reaction;
     }
 
-    Verdict answered(String url, int askedIn, StoreClaim answer) {
-        Verdict verdict = judge(answer);
+    Reaction answered(String url, int askedIn, StoreClaim answer) {
+        Reaction reaction = judge(answer);
         failures.remove(url);
-        settle(url, askedIn, verdict == Verdict.IGNORE);
-        return verdict;
+        settle(url, askedIn, reaction == Reaction.IGNORE);
+        return reaction;
     }
 
     void unanswered(String url, int askedIn, Silence silence) {
@@ -90,10 +90,10 @@ final class StoreCheck {
         return own.serves();
     }
 
-    private Verdict judge(StoreClaim other) {
-        Verdict verdict = own.against(other);
-        yielded |= verdict == Verdict.YIELD;
-        return verdict;
+    private Reaction judge(StoreClaim other) {
+        Reaction reaction = own.against(other);
+        yielded |= reaction == Reaction.YIELD;
+        return reaction;
     }
 
     private void settle(String url, int askedIn, boolean clear) {

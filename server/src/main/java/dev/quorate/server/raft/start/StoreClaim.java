@@ -26,7 +26,7 @@ record StoreClaim(Kind kind, long clusterId, long memberId, long startId, String
         MEMBER
     }
 
-    enum Verdict {
+    enum Reaction {
         IGNORE,
         /** Ask again: the other instance is about to serve or to yield. */
         WAIT,
@@ -46,20 +46,20 @@ record StoreClaim(Kind kind, long clusterId, long memberId, long startId, String
     }
 
     /** Decides what this instance does about another one. */
-    Verdict against(StoreClaim other) {
+    Reaction against(StoreClaim other) {
         if (other.kind == Kind.EMPTY || other.startId == startId) {
-            return Verdict.IGNORE;
+            return Reaction.IGNORE;
         }
         return switch (kind) {
             case EMPTY ->
                 switch (other.kind) {
-                    case PLAIN -> Verdict.YIELD;
-                    case STARTING_PLAIN -> Verdict.WAIT;
-                    case EMPTY, MEMBER -> Verdict.IGNORE;
+                    case PLAIN -> Reaction.YIELD;
+                    case STARTING_PLAIN -> Reaction.WAIT;
+                    case EMPTY, MEMBER -> Reaction.IGNORE;
                 };
-            case STARTING_PLAIN -> Verdict.YIELD; // it has never had a peer, so any data is another store
+            case STARTING_PLAIN -> Reaction.YIELD; // it has never had a peer, so any data is another store
             case PLAIN, MEMBER ->
-                other.clusterId != clusterId || other.memberId == memberId ? Verdict.REPORT : Verdict.IGNORE;
+                other.clusterId != clusterId || other.memberId == memberId ? Reaction.REPORT : Reaction.IGNORE;
         };
     }
 

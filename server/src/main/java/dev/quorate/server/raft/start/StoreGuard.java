@@ -23,7 +23,7 @@ import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.raft.MemberAssembly;
 import dev.quorate.server.raft.start.StoreCheck.Silence;
 import dev.quorate.server.raft.start.StoreClaim.Kind;
-import dev.quorate.server.raft.start.StoreClaim.Verdict;
+import dev.quorate.server.raft.start.StoreClaim.Reaction;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.StartWaits;
 import java.security.SecureRandom;
@@ -284,13 +284,13 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
                 : null;
     }
 
-    private void act(Verdict verdict, StoreClaim other) {
-        if (verdict == Verdict.YIELD) {
+    private void act(Reaction reaction, StoreClaim other) {
+        if (reaction == Reaction.YIELD) {
             BootException refusal = refusal(config, check.own().kind(), other.name());
             if (cleared.completeExceptionally(refusal)) {
                 later(0, () -> environment.faults().fail(refusal));
             }
-        } else if (verdict == Verdict.REPORT
+        } else if (reaction == Reaction.REPORT
                 && (otherStores.size() < REPORTS_MAX || otherStores.containsKey(other.name()))) {
             otherStores.put(other.name(), environment.clock().monotonicNanos());
         }

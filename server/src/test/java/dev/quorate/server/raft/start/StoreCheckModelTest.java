@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.server.raft.start.StoreCheck.Silence;
 import dev.quorate.server.raft.start.StoreClaim.Kind;
-import dev.quorate.server.raft.start.StoreClaim.Verdict;
+import dev.quorate.server.raft.start.StoreClaim.Reaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -188,8 +188,8 @@ class StoreCheckModelTest {
             });
         }
 
-        private void act(Start one, Verdict verdict, Start cause) {
-            if (verdict == Verdict.YIELD) {
+        private void act(Start one, Reaction reaction, Start cause) {
+            if (reaction == Reaction.YIELD) {
                 assertThat(one.serves)
                         .as("seed %d: a running member stays", seed)
                         .isFalse();
@@ -199,7 +199,7 @@ class StoreCheckModelTest {
                 assertThat(cause).isNotSameAs(one);
                 one.refused = true;
                 outcomes.add(one.began + " yields");
-            } else if (verdict == Verdict.REPORT) {
+            } else if (reaction == Reaction.REPORT) {
                 assertThat(cause != one && (one.isPlain() || cause.isPlain()))
                         .as("seed %d: one cluster reports nothing", seed)
                         .isTrue();

@@ -7,20 +7,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The latest {@link Verdict} on one member, in the form that members exchange. Immutable. Members need no quorum to
- * agree on it, since {@link #merge} gives the same result in any order.
+ * The latest {@link Verdict} on one member, with what members need to save, exchange and merge it. Immutable. They need
+ * no quorum to agree on it, since {@link #merge} gives the same result in any order.
  *
  * @param round counts the verdicts on this member, so that a peer that was away cannot bring back an ended one
  * @param lifted whether an operator has ended it, so that the member still has its data
  * @param majority the members that have outvoted it; empty if it has copied the data of an outvoted member
  */
-record Ruling(long member, long round, long after, long last, long until, boolean lifted, Set<Long> majority) {
-    Verdict verdict() {
+record VerdictState(long member, long round, long after, long last, long until, boolean lifted, Set<Long> majority) {
+    Verdict toVerdict() {
         return new Verdict(member, after, last, until);
     }
 
     boolean stands() {
-        return verdict().stands();
+        return toVerdict().stands();
     }
 
     /** Returns whether the range is the whole log, as it is for a hash of all keys. */
@@ -28,15 +28,15 @@ record Ruling(long member, long round, long after, long last, long until, boolea
         return after == 0;
     }
 
-    Ruling endedAt(long index) {
-        return new Ruling(member, round, after, last, index, false, majority);
+    VerdictState endedAt(long index) {
+        return new VerdictState(member, round, after, last, index, false, majority);
     }
 
-    Ruling asLifted() {
-        return new Ruling(member, round, after, last, last + 1, true, majority);
+    VerdictState asLifted() {
+        return new VerdictState(member, round, after, last, last + 1, true, majority);
     }
 
-    Ruling merge(Ruling other) {
+    VerdictState merge(VerdictState other) {
         if (round != other.round) {
             return round > other.round ? this : other;
         }
@@ -44,7 +44,7 @@ record Ruling(long member, long round, long after, long last, long until, boolea
         all.addAll(other.majority);
         // A member may be outvoted, be replaced and be outvoted again before two peers meet. The earlier range wins,
         // and the later difference then begins the next round.
-        return new Ruling(
+        return new VerdictState(
                 member,
                 round,
                 Math.min(after, other.after),
@@ -68,9 +68,9 @@ record Ruling(long member, long round, long after, long last, long until, boolea
         out.bool(6, lifted).varint(7, round);
     }
 
-    static Ruling read(ProtoReader in) {
+    static VerdictState read(ProtoReader in) {
         Set<Long> majority = new TreeSet<>();
         long[] fields = ComparisonRecord.numbers(in, majority);
-        return new Ruling(fields[1], fields[7], fields[2], fields[3], fields[4], fields[6] != 0, majority);
+        return new VerdictState(fields[1], fields[7], fields[2], fields[3], fields[4], fields[6] != 0, majority);
     }
 }
