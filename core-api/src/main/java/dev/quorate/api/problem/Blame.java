@@ -105,7 +105,7 @@ public record Blame(
     private long votes(Set<Long> side, long accused) {
         boolean accepted = lifted.getOrDefault(accused, -1L) == epochOf(accused);
         return side.stream()
-                .filter(id -> !outvoted.contains(id) && (!accepted || hasEqualled(id, accused)))
+                .filter(id -> !outvoted.contains(id) && (!accepted || hasMatched(id, accused)))
                 .flatMap(id -> sourceOf(id, Long.MAX_VALUE, accused).stream())
                 .distinct()
                 .count();
@@ -117,15 +117,15 @@ public record Blame(
         if (origin == null || origin.snapshotIndex() >= index) {
             return Optional.empty();
         }
-        return origin.snapshotIndex() == 0 || hasEqualled(member, accused)
+        return origin.snapshotIndex() == 0 || hasMatched(member, accused)
                 ? Optional.of(member)
                 : sourceOf(origin.sender(), origin.snapshotIndex(), accused);
     }
 
-    private boolean hasEqualled(long member, long accused) {
+    private boolean hasMatched(long member, long accused) {
         DataOrigin origin = origins.get(member);
         return origin != null
                 && origins.containsKey(accused)
-                && origin.equalled().getOrDefault(accused, -1L) >= epochOf(accused);
+                && origin.matchedPeers().getOrDefault(accused, -1L) >= epochOf(accused);
     }
 }

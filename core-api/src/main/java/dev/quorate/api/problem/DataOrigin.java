@@ -12,16 +12,18 @@ import org.apiguardian.api.API;
  *
  * @param snapshotIndex index of the last snapshot that the member has installed; 0 for none
  * @param sender the sender of that snapshot; 0 if it is unknown
- * @param equalled the peers whose hash this data has equalled, each with its {@link Blame#epochOf epoch} at that time
+ * @param matchedPeers the peers that a hash check has found to have the same data. Each maps to its
+ *     {@linkplain Blame#epochOf epoch} at that time: the index of its last installed snapshot or lifted verdict. A match
+ *     no longer counts once the peer has a later epoch.
  */
 @API(status = API.Status.INTERNAL)
-public record DataOrigin(long snapshotIndex, long sender, Map<Long, Long> equalled) {
+public record DataOrigin(long snapshotIndex, long sender, Map<Long, Long> matchedPeers) {
     /** Name of the gauge that has the text in its label {@code origin}. */
     public static final String GAUGE = "quorate_data_origin_info";
 
     public String text() {
         StringBuilder text = new StringBuilder(pair(snapshotIndex, sender));
-        equalled.forEach((peer, epoch) -> text.append(' ').append(pair(peer, epoch)));
+        matchedPeers.forEach((peer, epoch) -> text.append(' ').append(pair(peer, epoch)));
         return text.toString();
     }
 
@@ -38,10 +40,10 @@ public record DataOrigin(long snapshotIndex, long sender, Map<Long, Long> equall
         long[] numbers = Stream.of(words)
                 .mapToLong(word -> Long.parseUnsignedLong(word, 16))
                 .toArray();
-        Map<Long, Long> equalled = new TreeMap<>();
+        Map<Long, Long> matchedPeers = new TreeMap<>();
         for (int i = 2; i < numbers.length; i += 2) {
-            equalled.put(numbers[i], numbers[i + 1]);
+            matchedPeers.put(numbers[i], numbers[i + 1]);
         }
-        return Optional.of(new DataOrigin(numbers[0], numbers[1], equalled));
+        return Optional.of(new DataOrigin(numbers[0], numbers[1], matchedPeers));
     }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -17,18 +18,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that one member knows from the comparison of writes. It is saved, and sent to peers. Not thread-safe.
  *
- * <p>The fields are the differences (1), the verdicts (2), the owner (3), the installed snapshot (4), the received ones
- * (5), the equalled peers (6) and the loss of an earlier record (7). Release 0.0.7 knows only the first, and 0.0.8 the
- * first five.
+ * <p>{@code RecordKeeper.change} makes a copy, which the classes of this package then change directly. A published
+ * record never changes. Release 0.0.7 knows only the first of the encoded fields, and 0.0.8 the first five.
  */
 @API(status = API.Status.INTERNAL)
 public final class ComparisonRecord {
-    private static final int ID_LIST_FIELD = 5;
+    private static final int DIFFERENCE = 1;
+    private static final int VERDICT = 2;
+    private static final int OWNER = 3;
+    private static final int INSTALLED_SNAPSHOT = 4;
+    private static final int PENDING_SNAPSHOT = 5;
+    private static final int MATCHED_PEER = 6;
+    private static final int INCOMPLETE = 7;
+    private static final int ID_LIST_FIELD = 5; // within a difference or a verdict
 
     final Map<Long, Difference> differences = new TreeMap<>(); // by peer
     final Map<Long, VerdictState> verdicts = new TreeMap<>(); // by member
-    final Map<Long, Long> received = new TreeMap<>(); // the senders of snapshots that Raft may still install, by index
-    final Map<Long, Long> equalled = new TreeMap<>(); // see DataOrigin
+    final Map<Long, Long> pendingSnapshots = new TreeMap<>(); // senders by index; Raft may still install these
+    final Map<Long, Long> matchedPeers = new TreeMap<>(); // epochs of the peers that have had the same hash
     boolean incomplete; // whether an earlier record was unreadable
     long owner; // 0 in an empty record, and in one of release 0.0.7
     long snapshotIndex; // of the last installed snapshot; 0 for none
@@ -79,25 +86,29 @@ public final class ComparisonRecord {
         return lifts.encode();
     }
 
-    /** Records that a snapshot replaces the data, if it is among the received ones. */
+    /** Records that a snapshot replaces the data, if it is among the pending ones. */
     void install(long index) {
-        Long sender = received.remove(index);
+        Long sender = pendingSnapshots.remove(index);
         if (sender != null) {
-            snapshotIndex = index;
-            snapshotSender = sender;
-            equalled.clear();
+            setSnapshot(index, sender);
+            matchedPeers.clear();
         }
+    }
+
+    private void setSnapshot(long index, long sender) {
+        snapshotIndex = index;
+        snapshotSender = sender;
     }
 
     /** A lost record may have named a snapshot, so the data then counts as a copy from an unknown sender. */
     DataOrigin origin() {
-        return new DataOrigin(Math.max(snapshotIndex, incomplete ? 1 : 0), snapshotSender, equalled);
+        return new DataOrigin(Math.max(snapshotIndex, incomplete ? 1 : 0), snapshotSender, matchedPeers);
     }
 
     /** Takes over the result of a hash check, unless a snapshot has replaced the data since. */
-    void addEqualled(DataOrigin compared) {
+    void addMatchedPeers(DataOrigin compared) {
         if (compared.snapshotIndex() == origin().snapshotIndex()) {
-            compared.equalled().forEach((peer, epoch) -> equalled.merge(peer, epoch, Math::max));
+            compared.matchedPeers().forEach((peer, epoch) -> matchedPeers.merge(peer, epoch, Math::max));
         }
     }
 
@@ -108,7 +119,7 @@ public final class ComparisonRecord {
                 && verdict.isByHash()
                 && verdict.majority().contains(owner)
                 && snapshotIndex <= verdict.last()
-                && equalled.getOrDefault(verdict.member(), 0L) < verdict.last();
+                && matchedPeers.getOrDefault(verdict.member(), 0L) < verdict.last();
     }
 
     void begin(long member, long after, long last, Set<Long> majority) {
@@ -118,18 +129,16 @@ public final class ComparisonRecord {
 
     Bytes encode() {
         ProtoWriter out = new ProtoWriter();
-        differences.values().forEach(one -> nest(out, 1, one::write));
-        verdicts.values().forEach(one -> nest(out, 2, one::write));
+        differences.values().forEach(one -> nest(out, DIFFERENCE, one::write));
+        verdicts.values().forEach(one -> nest(out, VERDICT, one::write));
         if (snapshotIndex > 0) {
-            nest(out, 4, inner -> inner.varint(1, snapshotIndex).varint(2, snapshotSender));
+            writePair(out, INSTALLED_SNAPSHOT, snapshotIndex, snapshotSender);
         }
-        received.forEach(
-                (index, sender) -> nest(out, 5, inner -> inner.varint(1, index).varint(2, sender)));
-        equalled.forEach(
-                (peer, epoch) -> nest(out, 6, inner -> inner.varint(1, peer).varint(2, epoch)));
-        out.bool(7, incomplete);
-        boolean empty = differences.isEmpty() && verdicts.isEmpty() && snapshotIndex == 0 && received.isEmpty();
-        return empty ? Bytes.EMPTY : out.varint(3, owner).toBytes();
+        pendingSnapshots.forEach((index, sender) -> writePair(out, PENDING_SNAPSHOT, index, sender));
+        matchedPeers.forEach((peer, epoch) -> writePair(out, MATCHED_PEER, peer, epoch));
+        out.bool(INCOMPLETE, incomplete);
+        boolean empty = differences.isEmpty() && verdicts.isEmpty() && snapshotIndex == 0 && pendingSnapshots.isEmpty();
+        return empty ? Bytes.EMPTY : out.varint(OWNER, owner).toBytes();
     }
 
     private static void nest(ProtoWriter out, int field, Consumer<ProtoWriter> content) {
@@ -138,28 +147,30 @@ public final class ComparisonRecord {
         out.end(mark);
     }
 
+    private static void writePair(ProtoWriter out, int field, long first, long second) {
+        nest(out, field, inner -> inner.varint(1, first).varint(2, second));
+    }
+
+    private static void readPair(ProtoReader in, BiConsumer<Long, Long> target) {
+        long[] byField = numbers(in, new TreeSet<>());
+        target.accept(byField[1], byField[2]);
+    }
+
     /** Decodes a record, which the result of {@link #lifting} may follow. */
     public static ComparisonRecord decode(Bytes message) {
         ComparisonRecord record = new ComparisonRecord();
         for (ProtoReader in = new ProtoReader(message); in.next(); ) {
             switch (in.field()) {
-                case 1 -> {
+                case DIFFERENCE -> {
                     Difference one = Difference.read(in.message());
                     record.differences.put(one.peer(), one);
                 }
-                case 2 -> record.learn(VerdictState.read(in.message()));
-                case 3 -> record.owner = in.varint();
-                case 4 -> {
-                    long[] fields = numbers(in.message(), new TreeSet<>());
-                    record.snapshotIndex = fields[1];
-                    record.snapshotSender = fields[2];
-                }
-                case 5, 6 -> {
-                    Map<Long, Long> pairs = in.field() == 5 ? record.received : record.equalled;
-                    long[] fields = numbers(in.message(), new TreeSet<>());
-                    pairs.put(fields[1], fields[2]);
-                }
-                case 7 -> record.incomplete = in.bool();
+                case VERDICT -> record.learn(VerdictState.read(in.message()));
+                case OWNER -> record.owner = in.varint();
+                case INSTALLED_SNAPSHOT -> readPair(in.message(), record::setSnapshot);
+                case PENDING_SNAPSHOT -> readPair(in.message(), record.pendingSnapshots::put);
+                case MATCHED_PEER -> readPair(in.message(), record.matchedPeers::put);
+                case INCOMPLETE -> record.incomplete = in.bool();
                 default -> in.skip();
             }
         }

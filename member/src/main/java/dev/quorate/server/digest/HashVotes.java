@@ -24,7 +24,7 @@ import org.apiguardian.api.API;
  * Applies {@link Blame} to the hashes that a check has collected, and records the result. Thread-safe.
  *
  * <p>The request of the call has the cluster (1) and the callee (2). It may have the callee's origin with the peers
- * that it has just equalled (3). The response has the callee's origin (1) and {@link Quarantine#staleRevision} (2).
+ * that it has just matched (3). The response has the callee's origin (1) and {@link Quarantine#staleRevision} (2).
  */
 @API(status = API.Status.INTERNAL)
 public final class HashVotes {
@@ -147,13 +147,13 @@ public final class HashVotes {
         if (origin == null || !coversEpochs(hash, blame)) {
             return;
         }
-        Map<Long, Long> equalled = new TreeMap<>(origin.equalled());
+        Map<Long, Long> matchedPeers = new TreeMap<>(origin.matchedPeers());
         blame.membersWith(hash).stream()
                 .filter(peer -> peer != member
                         && (origin.snapshotIndex() > 0 || blame.lifted().containsKey(peer)))
-                .forEach(peer -> equalled.merge(peer, blame.epochOf(peer), Math::max));
-        if (!equalled.equals(origin.equalled())) {
-            call(member, new DataOrigin(origin.snapshotIndex(), origin.sender(), equalled).text());
+                .forEach(peer -> matchedPeers.merge(peer, blame.epochOf(peer), Math::max));
+        if (!matchedPeers.equals(origin.matchedPeers())) {
+            call(member, new DataOrigin(origin.snapshotIndex(), origin.sender(), matchedPeers).text());
         }
     }
 
@@ -209,7 +209,7 @@ public final class HashVotes {
             return WriteComparison.refused("it is starting, or another member answers at its peer URL");
         }
         DataOrigin.parse(origin).ifPresent(compared -> {
-            keeper.change(record -> record.addEqualled(compared));
+            keeper.change(record -> record.addMatchedPeers(compared));
             keeper.syncLater();
         });
         long staleRevision = quarantine.staleRevision(); // first, so that the end of an installation is not missed

@@ -195,7 +195,7 @@ public final class Quarantine implements SnapshotGuard {
     @Override
     public void received(long senderId, long index) throws IOException {
         checkSender(senderId);
-        keeper.change(record -> record.received.put(index, senderId));
+        keeper.change(record -> record.pendingSnapshots.put(index, senderId));
         UncheckedIOException failure = keeper.save();
         if (failure != null) {
             throw new IOException("cannot record the sender of the snapshot: " + FailureText.of(failure), failure);
@@ -213,7 +213,7 @@ public final class Quarantine implements SnapshotGuard {
 
     /** Returns the revision up to which this member's hashes may be of other data than {@link #origin} describes. */
     long staleRevision() {
-        return keeper.current().received.isEmpty() ? staleRevision : Long.MAX_VALUE;
+        return keeper.current().pendingSnapshots.isEmpty() ? staleRevision : Long.MAX_VALUE;
     }
 
     /** Called on the apply thread when a snapshot has replaced the data, before the applied index advances. */

@@ -110,7 +110,7 @@ final class RecordKeeper {
             }
         }
         current = next;
-        show(next.received.isEmpty() ? next.origin().text() : "");
+        show(next.pendingSnapshots.isEmpty() ? next.origin().text() : "");
     }
 
     private void show(String origin) {

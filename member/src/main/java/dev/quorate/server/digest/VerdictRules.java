@@ -22,15 +22,15 @@ record VerdictRules(ComparisonRecord own, Map<Long, @Nullable ComparisonRecord> 
     private static final int ENDED_MAX = 16;
 
     void apply(LongPredicate removed, long appliedIndex) {
-        own.received.keySet().removeIf(index -> index <= appliedIndex);
+        own.pendingSnapshots.keySet().removeIf(index -> index <= appliedIndex);
         own.verdicts.replaceAll((id, one) -> one.stands() && id != own.owner && removed.test(id)
                 ? one.endedAt(Math.max(appliedIndex, one.last()) + 1)
                 : one);
-        own.equalled.keySet().removeIf(removed::test);
+        own.matchedPeers.keySet().removeIf(removed::test);
         for (VerdictState one : own.verdicts.values()) {
             ComparisonRecord theirs = recordOf(one.member());
             if (own.stillDiffers(one) && theirs != null && theirs.snapshotIndex > one.last()) {
-                own.equalled.put(one.member(), one.last()); // ends the difference, but predates the peer's epoch
+                own.matchedPeers.put(one.member(), one.last()); // ends the difference, but predates the peer's epoch
             }
         }
         followSnapshot();

@@ -320,7 +320,7 @@ class HashVotesTest {
     }
 
     @Test
-    void opensTheRecordWithEqualledPeers() {
+    void opensTheRecordWithMatchedPeers() {
         Bytes saved = Bytes.wrap(HexFormat.of().parseHex("2204080b100332040802100538011801"));
         ComparisonRecord record = ComparisonRecord.decode(saved);
         assertThat(record.encode()).isEqualTo(saved);

@@ -16,7 +16,7 @@ class InheritedVerdictTest {
     private static ComparisonRecord afterSnapshot(long owner, long sender, long index) {
         ComparisonRecord record = new ComparisonRecord();
         record.owner = owner;
-        record.received.put(index, sender);
+        record.pendingSnapshots.put(index, sender);
         record.install(index);
         record.begin(2, 0, 10, Set.of(3L, 4L));
         new VerdictRules(record, Map.of(), Set.of(1L, 2L, 3L)).apply(id -> false, 30);

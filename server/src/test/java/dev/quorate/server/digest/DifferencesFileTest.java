@@ -41,7 +41,7 @@ class DifferencesFileTest {
                 .containsExactly(new VerdictState(2, 7, 4, 5, Long.MAX_VALUE, false, Set.of(1L, 3L)));
         assertThat(List.of(record.owner, record.snapshotIndex, record.snapshotSender))
                 .containsExactly(1L, 2L, 3L);
-        assertThat(record.received).isEqualTo(Map.of(9L, 3L));
+        assertThat(record.pendingSnapshots).isEqualTo(Map.of(9L, 3L));
         assertThat(record.encode()).isEqualTo(file.read());
         assertThat(record.lifting(2)).isEqualTo(file.readLifts());
         assertThat(ComparisonRecord.decode(file.readForRecovery()).verdicts.values())
