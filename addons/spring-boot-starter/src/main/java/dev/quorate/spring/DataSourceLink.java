@@ -24,17 +24,19 @@ final class DataSourceLink implements DatabaseLink {
 
     private final QuorateProperties properties;
     private final Binder binder;
-    private final JdbcSettings own;
-    private volatile @Nullable JdbcSettings predicted; // set if an import has opened the store
+    private final JdbcSettings urlSettings; // BEAN as the address, and the SETTINGS
+    /** What {@code spring.datasource.*} describes, if an import has opened the store before the bean existed. */
+    private volatile @Nullable JdbcSettings importSettings;
+
     private volatile @Nullable DataSource bean;
 
     DataSourceLink(QuorateProperties properties, Binder binder) {
         this.properties = properties;
         this.binder = binder;
-        own = new JdbcSettings(
+        urlSettings = new JdbcSettings(
                 properties.url().strip().substring(SCHEME.length()).replace("+", "%2B"), Map.of());
-        if (own.address.matches("(?s).*[/=&@].*")
-                || own.parameters.keySet().stream().anyMatch(JdbcSettings.ROUTE.asMatchPredicate())) {
+        if (urlSettings.address.matches("(?s).*[/=&@].*")
+                || urlSettings.parameters.keySet().stream().anyMatch(JdbcSettings.ROUTE.asMatchPredicate())) {
             throw new QuorateSettingsException(
                     "In quorate.url, only a bean's name and settings can follow datasource:",
                     "Write it as in datasource:BEAN?database-schema=locks." + EXPLICIT);
@@ -43,15 +45,15 @@ final class DataSourceLink implements DatabaseLink {
     }
 
     @Override
-    public void follow(BeanFactory beans, boolean refreshed) {
+    public void followDataSource(BeanFactory beans, boolean refreshed) {
         if (bean != null) {
             return;
         }
         DataSource found;
         try {
-            found = own.address.isEmpty()
+            found = urlSettings.address.isEmpty()
                     ? beans.getBean(DataSource.class)
-                    : beans.getBean(own.address, DataSource.class);
+                    : beans.getBean(urlSettings.address, DataSource.class);
         } catch (NoSuchBeanDefinitionException e) {
             if (refreshed && !(e instanceof NoUniqueBeanDefinitionException)) {
                 return; // a test slice or a bootstrap context imports without a data source
@@ -59,7 +61,7 @@ final class DataSourceLink implements DatabaseLink {
             throw new QuorateSettingsException("quorate.url needs one DataSource bean: " + e.getMessage(), NAME_ONE);
         }
         JdbcSettings actual = checked(Pools.read(found));
-        JdbcSettings used = predicted;
+        JdbcSettings used = importSettings;
         List<String> differences = used == null ? List.of() : used.differences(actual);
         if (!differences.isEmpty()) {
             throw new QuorateSettingsException(
@@ -73,17 +75,17 @@ final class DataSourceLink implements DatabaseLink {
     @Override
     public String url() {
         DataSource source = bean;
-        JdbcSettings pool = checked(source == null ? predict() : Pools.read(source));
+        JdbcSettings pool = checked(source == null ? settingsForImport() : Pools.read(source));
         Map<String, String> all = new TreeMap<>(pool.parameters);
-        boolean ownUser = !properties.user().isEmpty() || own.parameters.containsKey("user");
+        boolean ownUser = !properties.user().isEmpty() || urlSettings.parameters.containsKey("user");
         if (!ownUser) {
             all.put("options", pool.options());
         }
-        if (ownUser || own.parameters.containsKey("database-password-file")) {
+        if (ownUser || urlSettings.parameters.containsKey("database-password-file")) {
             all.remove("password");
         }
         all.values().removeIf(String::isEmpty);
-        all.putAll(own.parameters);
+        all.putAll(urlSettings.parameters);
         all.remove("");
         if (!properties.user().isEmpty()) {
             all.putAll(Map.of("user", properties.user(), "password", properties.password()));
@@ -91,14 +93,14 @@ final class DataSourceLink implements DatabaseLink {
         return DatabaseUrl.append(pool.address, all);
     }
 
-    private JdbcSettings predict() {
-        JdbcSettings settings = predicted;
+    private JdbcSettings settingsForImport() {
+        JdbcSettings settings = importSettings;
         if (settings == null) {
             if (DatabaseUrl.ofPool(binder).isEmpty()) {
                 throw new QuorateSettingsException("spring.config.import needs " + DatabaseUrl.PROPERTY, IMPORT);
             }
             settings = Pools.predict(binder);
-            predicted = settings;
+            importSettings = settings;
         }
         return settings;
     }
@@ -107,7 +109,7 @@ final class DataSourceLink implements DatabaseLink {
         if (!pool.obstacles.isEmpty()) {
             throw new QuorateSettingsException(
                     "Quorate cannot connect as the data source does: " + String.join("; ", pool.obstacles), NAME_ONE);
-        } else if (pool.selectsSchema && own.get("database-schema").isEmpty()) {
+        } else if (pool.selectsSchema && urlSettings.get("database-schema").isEmpty()) {
             throw new QuorateSettingsException(
                     "The data source selects a schema, so quorate.url needs the setting database-schema",
                     "Append ?database-schema=NAME with an unused schema to give this application its own store. To"

@@ -16,13 +16,13 @@ interface DatabaseLink {
      *
      * @param refreshed whether the context is complete; otherwise the store's bean is being created
      */
-    void follow(BeanFactory beans, boolean refreshed);
+    void followDataSource(BeanFactory beans, boolean refreshed);
 
     /** Follows after the refresh, in case the store's bean is never created or the data source depends on it. */
     default void followAfterRefresh(ConfigurableApplicationContext context) {
         context.addApplicationListener((ApplicationListener<?>) event -> {
             if (event instanceof ContextRefreshedEvent && context.equals(event.getSource())) {
-                follow(context, true);
+                followDataSource(context, true);
             }
         });
     }

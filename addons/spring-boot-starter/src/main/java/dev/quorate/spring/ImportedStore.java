@@ -188,7 +188,7 @@ final class ImportedStore {
             }
         });
         if (link != null) {
-            link.follow(context, false);
+            link.followDataSource(context, false);
         }
         return store;
     }

@@ -80,7 +80,7 @@ public final class QuorateAutoConfiguration {
         QuorateProperties properties = QuorateProperties.of(environment);
         DatabaseLink link = properties.link(environment);
         if (link != null) {
-            link.follow(context, false);
+            link.followDataSource(context, false);
             link.followAfterRefresh(context);
         }
         Quorate store = properties.open(

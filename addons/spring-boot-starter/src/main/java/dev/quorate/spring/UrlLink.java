@@ -42,7 +42,7 @@ final class UrlLink implements DatabaseLink {
     }
 
     @Override
-    public void follow(BeanFactory beans, boolean refreshed) {
+    public void followDataSource(BeanFactory beans, boolean refreshed) {
         try {
             if (bean == null) {
                 beans.getBeanProvider(DataSource.class).ifAvailable(this::follow);

@@ -69,7 +69,7 @@ class DatabaseLinkTest {
         beans.destroySingleton("pool");
         beans.registerSingleton("pool", bean);
         DatabaseLink link = link(url);
-        link.follow(beans, false);
+        link.followDataSource(beans, false);
         return link;
     }
 
@@ -170,7 +170,7 @@ class DatabaseLinkTest {
         DatabaseLink link = link("datasource:");
         assertThat(link.url()).as("of an import").contains("password=hunter");
         beans.registerSingleton("pool", computing);
-        link.follow(beans, false);
+        link.followDataSource(beans, false);
         assertThat(link.url()).contains("//db.invalid", "/shop?", "sslmode=require", "user=app", "password=token");
     }
 
@@ -210,13 +210,13 @@ class DatabaseLinkTest {
         DatabaseLink link = link("datasource:");
         assertThat(link.url()).isEqualTo(URL + "?" + LOGIN);
         beans.registerSingleton("pool", with(pool, setting));
-        assertThatThrownBy(() -> link.follow(beans, false)).hasMessageEndingWith("differs in " + difference);
+        assertThatThrownBy(() -> link.followDataSource(beans, false)).hasMessageEndingWith("differs in " + difference);
 
         String[] pair = setting.replace("~", URL).split("=", 2);
         environment.setProperty("spring.datasource.hikari." + pair[0], pair[1]);
         DatabaseLink corrected = link("datasource:");
         String early = corrected.url();
-        corrected.follow(beans, false);
+        corrected.followDataSource(beans, false);
         assertThat(corrected.url()).isEqualTo(early);
     }
 
@@ -265,7 +265,7 @@ class DatabaseLinkTest {
         DatabaseLink link = link("~");
         assertThat(link.url()).as("of an import").doesNotContain("sslmode");
         beans.registerSingleton("pool", with(pool, "jdbc-url=~?sslmode=verify-full"));
-        link.follow(beans, false);
+        link.followDataSource(beans, false);
         assertThat(link.url()).contains("verify-full");
         assertThat(output.getAll()).contains("open connections differ from the DataSource bean in sslmode");
     }
