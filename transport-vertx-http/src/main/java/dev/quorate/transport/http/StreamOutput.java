@@ -86,6 +86,11 @@ final class StreamOutput {
         });
     }
 
+    /**
+     * Finds out when the relayed pieces have reached the client's socket. A write completes as soon as the relay has the
+     * piece, which is too early. So a future follows the pieces through the channel as a marker, past the HTTP encoders,
+     * and the relay completes it once it has written all that came before.
+     */
     private void confirm() {
         if (confirming) {
             return;
@@ -97,9 +102,9 @@ final class StreamOutput {
             return;
         }
         confirming = true;
-        CompletableFuture<Void> written = new CompletableFuture<>();
-        written.thenRun(() -> onLoop(() -> confirmed(position)));
-        first.writeAndFlush(written);
+        CompletableFuture<Void> marker = new CompletableFuture<>();
+        marker.thenRun(() -> onLoop(() -> confirmed(position)));
+        first.writeAndFlush(marker);
     }
 
     private void confirmed(long position) {
