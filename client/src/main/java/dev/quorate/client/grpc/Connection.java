@@ -37,7 +37,7 @@ final class Connection {
     private final ManagedChannel channel;
     private final CompletableFuture<Void> established = new CompletableFuture<>();
     private final Set<GrpcCall> calls = ConcurrentHashMap.newKeySet();
-    private final Set<GrpcCall> lasting = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final Set<GrpcCall> longLived = Collections.synchronizedSet(new LinkedHashSet<>());
     private volatile @Nullable EtcdException abortion;
 
     Connection(ManagedChannel channel, String purpose) {
@@ -123,26 +123,26 @@ final class Connection {
 
     void add(GrpcCall call) {
         calls.add(call);
-        if (call.isLasting()) {
-            lasting.add(call);
+        if (call.isLongLived()) {
+            longLived.add(call);
         }
     }
 
     void remove(GrpcCall call) {
         calls.remove(call);
-        if (call.isLasting()) {
-            lasting.remove(call);
+        if (call.isLongLived()) {
+            longLived.remove(call);
         }
         closeIfDrained();
     }
 
-    int lastingCount() {
-        return lasting.size();
+    int longLivedCount() {
+        return longLived.size();
     }
 
-    /** Returns the lasting calls, the oldest first. */
-    List<GrpcCall> lasting() {
-        return List.copyOf(lasting);
+    /** Returns the long-lived calls, the oldest first. */
+    List<GrpcCall> longLived() {
+        return List.copyOf(longLived);
     }
 
     Optional<GrpcCall> anyWaiting() {
@@ -154,7 +154,7 @@ final class Connection {
         return !call.isSent()
                 && calls.contains(call)
                 && isReady()
-                && calls.stream().allMatch(each -> each.isLasting() || !each.isSent());
+                && calls.stream().allMatch(each -> each.isLongLived() || !each.isSent());
     }
 
     /** After a GOAWAY, grpc-java leaves it to the server to close the socket. */

@@ -106,7 +106,7 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
     }
 
     /** Returns whether the call stays open as long as the client wants, and can be resumed. */
-    boolean isLasting() {
+    boolean isLongLived() {
         return method.kind() == Method.Kind.BIDI_STREAMING || method.name().equals(ElectionMethods.OBSERVE.name());
     }
 

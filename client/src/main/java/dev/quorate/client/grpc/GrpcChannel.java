@@ -25,7 +25,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls to one endpoint through grpc-java. They share one connection; lasting ones beyond its limit of streams get
+ * Calls to one endpoint through grpc-java. They share one connection; long-lived ones beyond its limit of streams get
  * further connections. Listeners run on the threads of the transport. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
@@ -130,7 +130,7 @@ public final class GrpcChannel implements Channel {
         Connection connection;
         try {
             connection = connection();
-            if (call.isLasting() && !limit.hasRoom(connection)) {
+            if (call.isLongLived() && !limit.hasRoom(connection)) {
                 connection = furtherConnection();
             }
         } catch (EtcdException e) {

@@ -11,10 +11,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out how many streams a server allows on a connection, and keeps a quarter of them free of lasting calls.
+ * Finds out how many streams a server allows on a connection, and keeps a quarter of them free of long-lived calls:
+ * watches, lease renewals and observers of elections, which hold a stream until the client ends them.
  *
  * <p>grpc-java does not tell the limit; it only holds back the calls beyond it. So the limit counts as reached when a
- * call stays unsent although the transport runs, and all calls that were sent are lasting. Thread-safe.
+ * call stays unsent although the transport runs, and all calls that were sent are long-lived. Thread-safe.
  */
 final class StreamLimit {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -29,12 +30,12 @@ final class StreamLimit {
         };
     }
 
-    /** Returns whether a connection may take a further lasting call. */
+    /** Returns whether a connection may take a further long-lived call. */
     boolean hasRoom(Connection connection) {
-        return connection.lastingCount() < lastingMax();
+        return connection.longLivedCount() < longLivedMax();
     }
 
-    private int lastingMax() {
+    private int longLivedMax() {
         return (int) Math.max(1, limit * 3L / 4);
     }
 
@@ -44,7 +45,7 @@ final class StreamLimit {
 
     /** Makes sure that a call that has just started does not wait without end for a stream. */
     void observe(Connection connection, GrpcCall call) {
-        if (connection.lastingCount() == 0 || !observed.add(connection)) {
+        if (connection.longLivedCount() == 0 || !observed.add(connection)) {
             return;
         }
         later.execute(() -> {
@@ -66,15 +67,15 @@ final class StreamLimit {
         connection.anyWaiting().ifPresent(call -> observe(connection, call));
     }
 
-    /** Ends the newest lasting calls, which the client resumes on further connections. */
+    /** Ends the newest long-lived calls, which the client resumes on further connections. */
     private void makeRoom(Connection connection) {
-        List<GrpcCall> lasting = connection.lasting();
-        long sent = lasting.stream().filter(GrpcCall::isSent).count();
+        List<GrpcCall> longLived = connection.longLived();
+        long sent = longLived.stream().filter(GrpcCall::isSent).count();
         if (sent > 0) {
             limit = (int) sent;
             EtcdException full = new EtcdException(StatusCode.UNAVAILABLE, describe());
-            for (int i = lasting.size() - 1; i >= Math.min(lastingMax(), sent - 1); i--) {
-                lasting.get(i).end(full);
+            for (int i = longLived.size() - 1; i >= Math.min(longLivedMax(), sent - 1); i--) {
+                longLived.get(i).end(full);
             }
         }
     }
