@@ -10,6 +10,7 @@ import dev.quorate.api.text.FailureText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,7 +114,7 @@ final class WatchGroup {
         public void onResponse(WatchResponse response) {
             synchronized (WatchGroup.this) {
                 failures = 0;
-                separate(response);
+                splitOffLaterReceivers(response);
                 if (closed || (response.created() && !response.canceled())) {
                     return;
                 }
@@ -132,15 +133,24 @@ final class WatchGroup {
         }
 
         /** Moves a receiver that starts later to a feed of its own, if the member might answer it differently. */
-        private void separate(WatchResponse response) {
-            List<Receiver> moved = new ArrayList<>();
-            receivers.removeIf(receiver -> receiver.nextRevision() > nextRevision
-                    && (response.compactRevision() > 0
-                            ? receiver.nextRevision() >= response.compactRevision()
-                            : receiver.mayBeSkipped(response.header().raftTerm()))
-                    && moved.add(receiver));
+        private void splitOffLaterReceivers(WatchResponse response) {
+            List<Receiver> moved = receivers.stream()
+                    .filter(receiver -> needsOwnFeed(receiver, response))
+                    .toList();
+            if (!moved.isEmpty()) {
+                receivers.removeAll(Set.copyOf(moved));
+            }
             moved.forEach(receiver -> join(receiver, true));
             closeIfUnused();
+        }
+
+        private boolean needsOwnFeed(Receiver receiver, WatchResponse response) {
+            if (receiver.nextRevision() <= nextRevision) {
+                return false;
+            } else if (response.compactRevision() > 0) { // the compaction that ends this feed may spare the receiver
+                return receiver.nextRevision() >= response.compactRevision();
+            }
+            return receiver.mayBeSkipped(response.header().raftTerm());
         }
 
         /** Moves the receivers to another feed that will report the same events from now on. */
