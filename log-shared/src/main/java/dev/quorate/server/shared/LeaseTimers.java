@@ -37,7 +37,7 @@ final class LeaseTimers {
     private long markIndex; // the applied index at markNanos, from which the next ELAPSE counts
     private long markNanos;
     private long caughtUpNanos; // the timers already exclude the stalls before this time
-    private boolean led; // whether this instance was the leader after its last append
+    private boolean wasLeaderAtLastAppend; // reveals a takeover
 
     LeaseTimers(Lessor lessor, Clock clock, LongSupplier appliedIndex) {
         this.lessor = lessor;
@@ -149,10 +149,10 @@ final class LeaseTimers {
         if (stalledNanos > 0 || !leads) {
             discard(); // the lessor returns overdue leases again
         }
-        if (leads && !led) { // the silence before a takeover may have been a stall
+        if (leads && !wasLeaderAtLastAppend) { // the silence before a takeover may have been a stall
             markNanos = clock.monotonicNanos();
         }
-        led = leads;
+        wasLeaderAtLastAppend = leads;
         if (stalledNanos > 0) {
             long now = clock.monotonicNanos();
             markNanos += Math.min(stalledNanos, now - markNanos);

@@ -17,7 +17,7 @@ final class Outage {
     private long unloggedNanos; // of the outage that the next batch logs
     private long sentNanos; // of the one in the open batch
     private long term; // after the last own append that has succeeded
-    private boolean led; // in that term
+    private boolean wasLeaderAtLastAppend; // a leader that a stall has deposed must still log that stall
 
     Outage(long now) {
         dueNanos = now;
@@ -34,7 +34,7 @@ final class Outage {
 
     void appended(long currentTerm, boolean leads, long nextDueNanos) {
         term = currentTerm;
-        led = leads;
+        wasLeaderAtLastAppend = leads;
         dueNanos = nextDueNanos;
     }
 
@@ -43,7 +43,7 @@ final class Outage {
     }
 
     boolean beganAsLeader() {
-        return led;
+        return wasLeaderAtLastAppend;
     }
 
     /** Lets the next batch log an outage of at least this duration. */

@@ -49,7 +49,7 @@ public final class MemberProblems {
     private long leaderNanos; // when a leader was last known
     private long leaderTerm;
     private long polledNanos;
-    private boolean led; // at the last poll
+    private boolean wasLeaderAtLastPoll; // a pause may have cost the leadership since
 
     private MemberProblems(Member member, Environment environment, BiFunction<Problem, Boolean, String> remedies) {
         this.remedies = remedies;
@@ -203,13 +203,13 @@ public final class MemberProblems {
         polledNanos = now();
         long count = pauses.count(lateNanos > electionNanos, polledNanos);
         if (lateNanos > LONG_PAUSE_ELECTIONS * electionNanos) { // ends with the next poll, and stays among the recent
-            boolean replaceable = led && member.membership().members().size() > 1;
+            boolean replaceable = wasLeaderAtLastPoll && member.membership().members().size() > 1;
             found.add(ProblemCode.STALL_PAUSES.of(
                     "long",
                     "the process was paused for about " + Math.round(lateNanos / 1e9) + " s"
                             + (replaceable ? ", while it was the leader" : "")));
         }
-        led = consensus.status().isLeader();
+        wasLeaderAtLastPoll = consensus.status().isLeader();
         if (count > PAUSES_MAX) {
             found.add(ProblemCode.STALL_PAUSES.of("the process was paused for over "
                     + TimeUnit.NANOSECONDS.toMillis(electionNanos) + " ms, " + count
