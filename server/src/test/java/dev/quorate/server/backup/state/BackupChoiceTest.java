@@ -18,21 +18,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The seeds are at the site "home". Each state has its index as its time. */
+/** The seeds are at the site "home", and their first backup is of timeline "a". */
 class BackupChoiceTest {
     private static final BackupOwner HOME = at("home", "token");
-    private static final KnownSnapshot FIRST = state(0xa, Ancestry.NONE, HOME, 10);
+    private static final long FIRST_INDEX = 10;
+    private static final KnownSnapshot FIRST = state("a", Ancestry.NONE, HOME, FIRST_INDEX);
 
     private static BackupOwner at(String site, String token) {
         return BackupOwner.of(token, List.of("http://" + site + ":2380"));
     }
 
-    private static KnownSnapshot state(long id, Ancestry ancestry, BackupOwner owner, long index) {
+    /** Returns a backup of a timeline. Its log index is also its revision and its time, so a higher one is later. */
+    private static KnownSnapshot state(String timeline, Ancestry ancestry, BackupOwner owner, long index) {
+        long id = Long.parseLong(timeline, 16);
+        long term = 1;
+        long serial = 1;
+        Set<Long> members = Set.of(id);
         return new KnownSnapshot(
                 "backup-" + id,
                 owner.sharesAddress(HOME.peerUrls()) ? Kind.BACKUP : Kind.FOREIGN,
-                new BackupContent(index, new Position(1, index), false, Set.of(id), Set.of(id), Bytes.EMPTY),
-                new BackupOrigin(new Timeline(new TimelineId(id), 1, ancestry), owner, index, true));
+                new BackupContent(index, new Position(term, index), /* corrupt= */ false, members, members, Bytes.EMPTY),
+                new BackupOrigin(new Timeline(new TimelineId(id), serial, ancestry), owner, index, /* scheduled= */ true));
     }
 
     private static BackupChoice choose(String suffix, KnownSnapshot... files) {
@@ -46,7 +52,7 @@ class BackupChoiceTest {
 
     @Test
     void waitsAfterAMoveAndPrintsBothSettings() {
-        KnownSnapshot moved = state(0xb, FIRST.restoredAncestry(), at("away", "other"), 5);
+        KnownSnapshot moved = state("b", FIRST.restoredAncestry(), at("away", "other"), FIRST_INDEX - 5);
         assertThat(choose("", FIRST, moved).choices())
                 .contains("--initial-snapshot='/backups#timelines=b'", "--initial-snapshot='/backups#timelines=a,-b'");
         assertThat(restored("#timelines=b", FIRST, moved)).isEqualTo("b");
@@ -55,29 +61,29 @@ class BackupChoiceTest {
 
     @Test
     void ignoresADrillThatTheClusterHasOutlived() {
-        KnownSnapshot drill = state(0xb, FIRST.restoredAncestry(), at("away", "drill"), 99);
-        assertThat(restored("", state(0xa, Ancestry.NONE, HOME, 11), drill)).isEqualTo("a");
+        KnownSnapshot drill = state("b", FIRST.restoredAncestry(), at("away", "drill"), FIRST_INDEX + 89);
+        assertThat(restored("", state("a", Ancestry.NONE, HOME, FIRST_INDEX + 1), drill)).isEqualTo("a");
     }
 
     @Test
     void waitsForALaterTimelineWithItsTokenUnlessThatBeganEmpty() {
         BackupOwner away = at("away", "token");
-        KnownSnapshot neighbour = state(0xc, Ancestry.NONE, away, 20);
-        assertThat(restored("", FIRST, state(0xb, Ancestry.RESTORED, away, 20))).isEqualTo("none");
-        assertThat(restored("", FIRST, state(0xb, Ancestry.RESTORED, away, 9))).isEqualTo("a");
+        KnownSnapshot neighbour = state("c", Ancestry.NONE, away, FIRST_INDEX + 10);
+        assertThat(restored("", FIRST, state("b", Ancestry.RESTORED, away, FIRST_INDEX + 10))).isEqualTo("none");
+        assertThat(restored("", FIRST, state("b", Ancestry.RESTORED, away, FIRST_INDEX - 1))).isEqualTo("a");
         assertThat(restored("", FIRST, neighbour)).isEqualTo("a");
-        assertThat(restored("", FIRST, state(0xd, neighbour.restoredAncestry(), away, 30)))
+        assertThat(restored("", FIRST, state("d", neighbour.restoredAncestry(), away, FIRST_INDEX + 20)))
                 .isEqualTo("a");
     }
 
     @Test
     void aSettingThatIsLeftInPlaceHidesNoLaterTimeline() {
-        KnownSnapshot moved = state(0xb, FIRST.restoredAncestry(), at("away", "token"), 20);
-        KnownSnapshot back = state(0xc, moved.restoredAncestry(), HOME, 30);
+        KnownSnapshot moved = state("b", FIRST.restoredAncestry(), at("away", "token"), FIRST_INDEX + 10);
+        KnownSnapshot back = state("c", moved.restoredAncestry(), HOME, FIRST_INDEX + 20);
         assertThat(restored("#timelines=b", FIRST, moved, back)).isEqualTo("c");
         assertThat(restored("#timelines=b", back)).isEqualTo("c");
         assertThat(restored(
-                        "#timelines=a,-b", FIRST, moved, state(0xd, FIRST.restoredAncestry(), at("far", "token"), 40)))
+                        "#timelines=a,-b", FIRST, moved, state("d", FIRST.restoredAncestry(), at("far", "token"), FIRST_INDEX + 30)))
                 .isEqualTo("none");
         assertThat(choose("#timelines=f", FIRST).obstacle()).contains("no timeline f");
     }
@@ -87,12 +93,12 @@ class BackupChoiceTest {
         assertThat(restored(
                         "",
                         FIRST,
-                        state(0xb, Ancestry.NONE, BackupOwner.UNKNOWN, 9).at("archive", Kind.LOG)))
+                        state("b", Ancestry.NONE, BackupOwner.UNKNOWN, FIRST_INDEX - 1).at("archive", Kind.LOG)))
                 .isEqualTo("a");
         assertThat(choose(
                                 "",
                                 FIRST,
-                                state(0xb, Ancestry.NONE, BackupOwner.UNKNOWN, 11)
+                                state("b", Ancestry.NONE, BackupOwner.UNKNOWN, FIRST_INDEX + 1)
                                         .at("archive", Kind.LOG))
                         .choices())
                 .contains("#timelines=a,-b'");
@@ -100,10 +106,10 @@ class BackupChoiceTest {
 
     @Test
     void startsEmptyOnlyIfAllIsExcluded() {
-        KnownSnapshot neighbour = state(0xc, Ancestry.NONE, at("away", "token"), 20);
+        KnownSnapshot neighbour = state("c", Ancestry.NONE, at("away", "token"), FIRST_INDEX + 10);
         assertThat(choose("", neighbour).choices())
                 .endsWith("To start empty, use --initial-snapshot='/backups#timelines=-c'");
-        assertThat(choose("#timelines=-c", neighbour)).isEqualTo(new BackupChoice(-1, null, "", ""));
+        assertThat(choose("#timelines=-c", neighbour)).isEqualTo(new BackupChoice(/* index= */ -1, null, "", ""));
     }
 
     @Test
@@ -117,7 +123,7 @@ class BackupChoiceTest {
 
     @Test
     void offersTheBackupLocationOfAMovedClusterBesideAnEmptyOne() {
-        KnownSnapshot moved = state(0xb, Ancestry.NONE, at("away", "token"), 20).at("/own/backup-b", Kind.PROTECTED);
+        KnownSnapshot moved = state("b", Ancestry.NONE, at("away", "token"), FIRST_INDEX + 10).at("/own/backup-b", Kind.PROTECTED);
         assertThat(choose("", moved).choices())
                 .startsWith("To restore timeline b ")
                 .endsWith("To start empty, use --initial-snapshot='/backups#timelines=-b'");
@@ -125,7 +131,7 @@ class BackupChoiceTest {
 
     @Test
     void offersTheBackupLocationBesideAFileThatWasLeftInPlace() {
-        KnownSnapshot later = state(0xb, FIRST.restoredAncestry(), HOME, 20);
+        KnownSnapshot later = state("b", FIRST.restoredAncestry(), HOME, FIRST_INDEX + 10);
         assertThat(choose("", FIRST.at("before.db", Kind.NAMED), later.at("/own/backup-b", Kind.PROTECTED))
                         .choices())
                 .startsWith("To restore timeline b ")
@@ -136,13 +142,13 @@ class BackupChoiceTest {
     @ValueSource(strings = {"%23timelines=a", "%23timelines%3Da", "\\#timelines=a", "# timelines = a"})
     void neverTakesTheTimelinesForAPartOfTheLocation(String suffix) {
         assertThat(TimelineSelection.parse("s3://b/p" + suffix))
-                .isEqualTo(new TimelineSelection("s3://b/p", new TimelineId(10), Set.of()));
+                .isEqualTo(new TimelineSelection("s3://b/p", new TimelineId(0xa), Set.of()));
     }
 
     @Test
     void readsOrdinarySpellings() {
         assertThat(TimelineSelection.parse("s3://b/p?region=x#Timeline=00A, -b "))
-                .isEqualTo(new TimelineSelection("s3://b/p?region=x", new TimelineId(10), Set.of(new TimelineId(11))));
+                .isEqualTo(new TimelineSelection("s3://b/p?region=x", new TimelineId(0xa), Set.of(new TimelineId(0xb))));
         assertThat(TimelineSelection.parse("/backups/#1").location()).isEqualTo("/backups/#1");
     }
 
