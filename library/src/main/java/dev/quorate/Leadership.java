@@ -84,7 +84,7 @@ final class Leadership implements Subscription, Tracked {
     }
 
     @Override
-    public void stopCode() {
+    public void stopUserCode() {
         Term last;
         synchronized (this) {
             last = closing ? null : termOfOtherThread();
@@ -96,7 +96,7 @@ final class Leadership implements Subscription, Tracked {
     }
 
     @Override
-    public void awaitCode() {
+    public void awaitUserCode() {
         // The other half of the time is for the revocations.
         awaitTask(scope.context.closingNanosLeft() - scope.context.client().limitNanos / 2);
     }
@@ -117,7 +117,7 @@ final class Leadership implements Subscription, Tracked {
     @Override
     public void close() {
         if (!over.isDone()) {
-            stopCode();
+            stopUserCode();
             awaitTask(scope.context.client().limitNanos);
             scope.closeAndWait();
         }

@@ -30,8 +30,11 @@ final class Listening implements Subscription, Tracked {
 
     private final Context context;
     private final Consumer<List<Change>> listener;
-    private final CompletableFuture<Optional<Throwable>> stopped = new CompletableFuture<>(); // at once, on any thread
-    private final CompletableFuture<Void> ended = new CompletableFuture<>(); // afterwards, on the executor
+    /** Completes first, on the thread that ends this, and stops the deliveries. Empty after a close. */
+    private final CompletableFuture<Optional<Throwable>> endCause = new CompletableFuture<>();
+    /** Completes afterwards, on the executor, since the user's code depends on it through {@link #ended}. */
+    private final CompletableFuture<Void> announcedEnd = new CompletableFuture<>();
+
     private final WorkLog log;
     private final CompletionStage<?> firstCall;
     private volatile @Nullable Thread caller;
@@ -77,13 +80,13 @@ final class Listening implements Subscription, Tracked {
             Supplier<CompletionStage<Void>> recipeEnded,
             Runnable closeRecipe,
             Runnable recoverRecipe) {
-        var unused = stopped.thenRun(closeRecipe);
-        endWith(started, recipeEnded.get());
+        var unused = endCause.thenRun(closeRecipe);
+        endWithRecipe(started, recipeEnded.get());
         recovery = () -> {
-            if (stopped.isDone()) {
+            if (endCause.isDone()) {
                 closeRecipe.run();
             } else if (recipeEnded.get().toCompletableFuture().isDone()) {
-                endWith(started, recipeEnded.get());
+                endWithRecipe(started, recipeEnded.get());
             } else {
                 recoverRecipe.run();
             }
@@ -97,12 +100,12 @@ final class Listening implements Subscription, Tracked {
             endForListener(cause);
         }
         recovery.run();
-        if (stopped.isDone()) {
-            announceEnd(stopped.join().orElse(null));
+        if (endCause.isDone()) {
+            announceEnd(endCause.join().orElse(null));
         }
     }
 
-    private void endWith(CompletionStage<Void> started, CompletionStage<Void> recipeEnded) {
+    private void endWithRecipe(CompletionStage<Void> started, CompletionStage<Void> recipeEnded) {
         var unused = recipeEnded.whenComplete((closed, failure) -> {
             Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
             if (cause == null) {
@@ -163,7 +166,7 @@ final class Listening implements Subscription, Tracked {
         try {
             List<Change> changes = events.stream().map(Change::of).toList();
             int first = 0;
-            for (int next = 1; next <= changes.size() && !stopped.isDone(); next++) {
+            for (int next = 1; next <= changes.size() && !endCause.isDone(); next++) {
                 if (next == changes.size()
                         || (byRevision
                                 && changes.get(next).revision()
@@ -191,14 +194,14 @@ final class Listening implements Subscription, Tracked {
 
     /** Throws if this has ended in another way than by a close. */
     void requireNotFailed() {
-        Optional<Throwable> end = stopped.getNow(Optional.empty());
+        Optional<Throwable> end = endCause.getNow(Optional.empty());
         if (end.isPresent()) {
             throw new QuorateException("the view has ended: " + FailureText.of(end.get()), end.get());
         }
     }
 
     private void end(@Nullable Throwable cause, Runnable report) {
-        if (stopped.complete(Optional.ofNullable(cause))) {
+        if (endCause.complete(Optional.ofNullable(cause))) {
             report.run();
             announceEnd(cause);
         }
@@ -207,9 +210,9 @@ final class Listening implements Subscription, Tracked {
     private void announceEnd(@Nullable Throwable cause) {
         context.executor().execute(() -> {
             if (cause == null) {
-                ended.complete(null);
+                announcedEnd.complete(null);
             } else {
-                ended.completeExceptionally(cause);
+                announcedEnd.completeExceptionally(cause);
             }
         });
         context.untrack(this); // last, so that a recovery can repeat this
@@ -217,11 +220,11 @@ final class Listening implements Subscription, Tracked {
 
     @Override
     public CompletionStage<Void> ended() {
-        return ended.minimalCompletionStage();
+        return announcedEnd.minimalCompletionStage();
     }
 
     @Override
-    public void stopCode() {
+    public void stopUserCode() {
         close();
     }
 

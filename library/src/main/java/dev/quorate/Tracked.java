@@ -10,10 +10,10 @@ interface Tracked {
     default void recover() {}
 
     /** Signals the code of the user to stop. Does not block. */
-    default void stopCode() {}
+    default void stopUserCode() {}
 
     /** Waits for that code. */
-    default void awaitCode() {}
+    default void awaitUserCode() {}
 
     /** Starts the revocation of all leases. Does not block. */
     default void release() {}
