@@ -156,10 +156,6 @@ public final class Command {
         return group;
     }
 
-    boolean isHidden() {
-        return hidden;
-    }
-
     @Nullable
     Action action() {
         return action;

@@ -31,10 +31,4 @@ public final class Stopwatch {
         seconds.observe((clock.monotonicNanos() - start) / NANOS_PER_SECOND);
         return result;
     }
-
-    public void time(Runnable work) {
-        long start = clock.monotonicNanos();
-        work.run();
-        seconds.observe((clock.monotonicNanos() - start) / NANOS_PER_SECOND);
-    }
 }
