@@ -50,12 +50,8 @@ public final class SimpleTokens {
      *
      * @param ttlNanos validity of a token after its last use
      * @param countMax maximum number of tokens; 0 if the cluster uses other tokens
+     * @param hashed whether the log gets only a hash of each token, because others may read the log
      */
-    public SimpleTokens(long ttlNanos, int countMax) {
-        this(ttlNanos, countMax, false);
-    }
-
-    /** @param hashed whether the log gets only a hash of each token, because others may read the log */
     public SimpleTokens(long ttlNanos, int countMax, boolean hashed) {
         this.hashed = hashed;
         this.ttlNanos = ttlNanos;

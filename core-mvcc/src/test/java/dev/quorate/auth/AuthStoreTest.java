@@ -36,7 +36,7 @@ class AuthStoreTest {
     private static final KeyRange A_TO_C = range("a", "c");
 
     private final MapStorageEngine engine = new MapStorageEngine(Buckets.ALL);
-    private final AuthStore store = new AuthStore(engine, new SimpleTokens(SECOND, 3));
+    private final AuthStore store = new AuthStore(engine, new SimpleTokens(SECOND, 3, false));
 
     @BeforeEach
     void endReplay() {

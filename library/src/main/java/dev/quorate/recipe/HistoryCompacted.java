@@ -8,19 +8,11 @@ import org.apiguardian.api.API;
 public final class HistoryCompacted extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final long compactRevision;
-
     HistoryCompacted(long revision, long compactRevision) {
         super(
                 "the watch needs revision " + revision + ", but the history begins at " + compactRevision,
                 null,
                 false,
                 false);
-        this.compactRevision = compactRevision;
-    }
-
-    /** Returns the oldest revision that the store has kept. */
-    public long compactRevision() {
-        return compactRevision;
     }
 }

@@ -103,9 +103,8 @@ class ChangeFeedTest {
         ChangeFeed feed = start(2);
         store.settle();
         assertThat(causeOf(feed.ended()))
-                .isInstanceOfSatisfying(
-                        HistoryCompacted.class,
-                        cause -> assertThat(cause.compactRevision()).isEqualTo(3));
+                .isInstanceOf(HistoryCompacted.class)
+                .hasMessageEndingWith("the history begins at 3");
         assertThat(seen).isEmpty();
         assertThat(store.isIdle()).isTrue();
     }

@@ -71,10 +71,6 @@ public final class PrefixQuotas {
         return !usage.rules().all().isEmpty();
     }
 
-    public String fingerprint() {
-        return usage.rules().fingerprint();
-    }
-
     /** Returns the usage that these keys count towards, which may read storage; without keys, the fullest prefixes. */
     public QuotaReport report(List<Bytes> keys) {
         QuotaRules rules = usage.rules();

@@ -62,12 +62,8 @@ public final class StoreReplacement {
      * ({@link #storedIndex} returns 0). When this method returns, the new content is durable.
      *
      * @param snapshot index, term and configuration of the snapshot
+     * @param progress receives the size of the rows written so far after each batch
      */
-    public static void install(StorageEngine engine, SnapshotMark snapshot, SnapshotFile file) {
-        install(engine, snapshot, file, bytes -> {});
-    }
-
-    /** Installs a snapshot, and reports the size of the rows written so far after each batch. */
     public static void install(StorageEngine engine, SnapshotMark snapshot, SnapshotFile file, LongConsumer progress) {
         begin(engine, snapshot, progress).takeAll(file, UnaryOperator.identity());
     }

@@ -31,7 +31,7 @@ class AuthenticatorTest {
         }
     };
 
-    private final AuthStore auth = new AuthStore(new MapStorageEngine(Buckets.ALL), new SimpleTokens(1, 1));
+    private final AuthStore auth = new AuthStore(new MapStorageEngine(Buckets.ALL), new SimpleTokens(1, 1, false));
     private final Authenticator authenticator = new Authenticator(auth, SIGNER, false, new SystemClock());
 
     @BeforeEach

@@ -158,7 +158,7 @@ class LoginTest {
         MapStorageEngine engine = new MapStorageEngine(Buckets.ALL);
         engine.write(
                 new WriteBatch().put(Buckets.AUTH, Buckets.AUTH_REVISION, Buckets.longBytes(8)), engine.durableMark());
-        return new AuthStore(engine, new SimpleTokens(1, 1));
+        return new AuthStore(engine, new SimpleTokens(1, 1, false));
     }
 
     @Test

@@ -48,7 +48,7 @@ class AuthApplierTest {
             new AuthCommand.UserGrantRole(Bytes.utf8("guest"), ROOT),
             new AuthCommand.RoleAdd(KEY));
 
-    private final AuthStore auth = new AuthStore(new MapStorageEngine(Buckets.ALL), new SimpleTokens(1, 1));
+    private final AuthStore auth = new AuthStore(new MapStorageEngine(Buckets.ALL), new SimpleTokens(1, 1, false));
     private final List<Object> applied = new ArrayList<>();
     private final AuthApplier applier = new AuthApplier(
             (CommandStage) Proxy.newProxyInstance(

@@ -39,11 +39,6 @@ final class WalScan {
         this.usable = usable;
     }
 
-    /** Reads a log back to its last snapshot. */
-    static Optional<WalContent> read(LogFiles files, long applied, long keptBytes) throws IOException {
-        return read(files, applied, keptBytes, mark -> true);
-    }
-
     /**
      * Reads a log.
      *

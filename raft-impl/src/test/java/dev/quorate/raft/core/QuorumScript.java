@@ -58,8 +58,8 @@ final class QuorumScript implements ScriptRunner {
     }
 
     private String answer(String command) {
-        Joint voters = Joint.of(IdSet.of(ids), IdSet.of(outgoingIds));
-        Joint swapped = Joint.of(IdSet.of(outgoingIds), IdSet.of(ids));
+        Joint voters = Joint.of(idSet(ids), idSet(outgoingIds));
+        Joint swapped = Joint.of(idSet(outgoingIds), idSet(ids));
         if (voters.ids().size() != numbers.size()) {
             return "error: mismatched input (explicit or _) for voters map["
                     + voters.ids().toList().stream().map(id -> id + ":{}").collect(Collectors.joining(" ")) + "]: "
@@ -178,5 +178,13 @@ final class QuorumScript implements ScriptRunner {
                     .append(String.format(Locale.ROOT, " %5d    (id=%x)%n", known.getOrDefault(id, 0L), id));
         }
         return text.toString();
+    }
+
+    private static IdSet idSet(List<Long> ids) {
+        IdSet set = IdSet.EMPTY;
+        for (long id : ids) {
+            set = set.with(id);
+        }
+        return set;
     }
 }

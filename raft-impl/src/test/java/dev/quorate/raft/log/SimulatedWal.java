@@ -96,7 +96,7 @@ public final class SimulatedWal {
             }
             Life life = new Life(process, chance.dice(2) * chance.dice(CALLS_OF_A_STARTUP));
             LogFiles files = segments.usedBy(life);
-            WalContent content = WalScan.read(files, applied, chance.dice(5000))
+            WalContent content = WalScan.read(files, applied, chance.dice(5000), mark -> true)
                     .orElseThrow(() -> new IOException("the log has no file"));
             tornTails += content.tornTail().isPresent() ? 1 : 0;
             try {

@@ -221,7 +221,7 @@ class WalCrashTest {
 
     private static WalContent readBack(CrashingDisk disk, long seed, long applied, long keptBytes) {
         try {
-            return WalScan.read(disk, applied, keptBytes)
+            return WalScan.read(disk, applied, keptBytes, mark -> true)
                     .orElseThrow(() -> new AssertionError("seed " + seed + ": the log is missing"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -62,7 +62,7 @@ class WalCutTest {
     }
 
     private WalContent read() throws IOException {
-        return WalScan.read(disk, 0, 0).orElseThrow();
+        return WalScan.read(disk, 0, 0, mark -> true).orElseThrow();
     }
 
     private void assertRefused(String name, int size) throws IOException {

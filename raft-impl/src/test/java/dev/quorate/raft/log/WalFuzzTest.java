@@ -106,7 +106,7 @@ class WalFuzzTest {
             disk.write(name, changed);
             WalContent content;
             try {
-                content = WalScan.read(disk, 0, 0).orElseThrow();
+                content = WalScan.read(disk, 0, 0, mark -> true).orElseThrow();
             } catch (WalDamagedException e) {
                 continue;
             }
@@ -135,7 +135,7 @@ class WalFuzzTest {
     private void check(CrashingDisk disk, long snapshot, boolean lastFile) throws IOException {
         WalContent content;
         try {
-            content = WalScan.read(disk, 0, 0).orElseThrow();
+            content = WalScan.read(disk, 0, 0, mark -> true).orElseThrow();
         } catch (WalDamagedException e) {
             assertThat(e.getMessage()).contains(".wal, offset ");
             return;

@@ -39,7 +39,7 @@ class WalReaderTest {
         disk.loseAtWrite(Integer.MAX_VALUE);
         disk.write(NAME, Mutations.bytes(file));
 
-        WalContent content = WalScan.read(disk, 0, 0).orElseThrow();
+        WalContent content = WalScan.read(disk, 0, 0, mark -> true).orElseThrow();
 
         long index = content.snapshot().index();
         for (Entry entry : content.entries()) {

@@ -328,7 +328,7 @@ final class ArchiveRestores {
                 : ArchiveModel.FORMAT.open(
                         Path.of(Objects.requireNonNull(chosen).path()))) {
             long index = chosen == null ? reached.index() : 3;
-            StoreReplacement.install(engine, new SnapshotMark(index, 1, ConfState.EMPTY), file);
+            StoreReplacement.install(engine, new SnapshotMark(index, 1, ConfState.EMPTY), file, bytes -> {});
         }
         if (point != null && point.entriesMax() > 0) {
             try (LogReplay log = world.replayOn(engine)) {

@@ -18,6 +18,7 @@ import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +35,7 @@ class BackupBucketTest extends BackupStoreContract {
     }
 
     private BackupStore withKeys(Integer... keys) {
-        return new BackupBucket(bucket, keys.length == 0 ? null : new MemoryBucket.Keys(List.of(keys)));
+        return new BackupBucket(bucket, keys.length == 0 ? null : new MemoryBucket.Keys(List.of(keys)), new SecureRandom()::nextLong);
     }
 
     @Override
@@ -70,7 +71,7 @@ class BackupBucketTest extends BackupStoreContract {
     @Test
     void seedsReadTheirOwnBucketAlsoIfOnlyItsEndpointDiffers() throws IOException {
         addBackup(10, true);
-        BackupStore former = new BackupBucket(new MemoryBucket(10), null);
+        BackupStore former = new BackupBucket(new MemoryBucket(10), null, new SecureRandom()::nextLong);
         assertThat(former.locate("")).isEqualTo(store(1).locate(""));
         assertThat(new InitialSnapshots(
                                 null, former, store(1), Timelines.search(new TextSnapshots(), ArchiveModel.OWNER))

@@ -37,6 +37,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -286,7 +287,7 @@ class BackupScheduleTest {
         pass(Duration.ofMinutes(1));
         assertThat(schedule().problems()).singleElement().asString().contains("no key fits");
 
-        createWith(new BackupBucket(bucket, null));
+        createWith(new BackupBucket(bucket, null, new SecureRandom()::nextLong));
         pass(Duration.ZERO);
         assertThat(schedule().problems()).singleElement().asString().contains("is encrypted");
 
@@ -300,7 +301,7 @@ class BackupScheduleTest {
         MemoryBucket bucket = new MemoryBucket(10);
         upload(withKeys(bucket, 1), HISTORY);
         leader = true;
-        for (BackupStore store : List.of(withKeys(bucket, 2), new BackupBucket(bucket, null))) {
+        for (BackupStore store : List.of(withKeys(bucket, 2), new BackupBucket(bucket, null, new SecureRandom()::nextLong))) {
             createWith(store);
             pass(Duration.ofMinutes(10));
             assertThat(Timelines.serialOf(history.get()))
@@ -333,7 +334,7 @@ class BackupScheduleTest {
         MemoryBucket bucket = new MemoryBucket(10);
         upload(withKeys(bucket, 1), HISTORY);
         leader = true;
-        createWith(new BackupBucket(bucket, null));
+        createWith(new BackupBucket(bucket, null, new SecureRandom()::nextLong));
         history.set(history.get().forkAt(Position.START));
         pass(Duration.ofMinutes(10));
         assertThat(Timelines.idOf(history.get())).isNotEqualTo(HISTORY.id().value());
@@ -351,7 +352,7 @@ class BackupScheduleTest {
     }
 
     private static BackupStore withKeys(MemoryBucket bucket, Integer... keys) {
-        return new BackupBucket(bucket, new MemoryBucket.Keys(List.of(keys)));
+        return new BackupBucket(bucket, new MemoryBucket.Keys(List.of(keys)), new SecureRandom()::nextLong);
     }
 
     private static void upload(BackupStore store, Timeline writer) throws IOException {

@@ -148,7 +148,8 @@ class ServerProtoTest {
                         DECODED.id(),
                         new LogLink(4, 5, 6),
                         List.of(new LogMark(4, 7, 8)),
-                        List.of(new Entry(9, 5, EntryType.CONF_CHANGE, Bytes.utf8("x")))));
+                        List.of(new Entry(9, 5, EntryType.CONF_CHANGE, Bytes.utf8("x"))),
+                        /* writer= */ 0));
         assertEncodes(message, segment.encode());
     }
 

@@ -126,12 +126,12 @@ class LongNamesTest {
     /** Applies commands, checks that the store fits into a snapshot, and reads users and roles from it again. */
     private AuthStore apply(StorageEngine engine, BiConsumer<AuthStore, WriteBatch> commands) {
         WriteBatch batch = new WriteBatch();
-        commands.accept(new AuthStore(engine, new SimpleTokens(1, 1)), batch);
+        commands.accept(new AuthStore(engine, new SimpleTokens(1, 1, false)), batch);
         engine.write(batch, ++mark);
         engine.flush();
         SnapshotFormat format =
                 ServiceLoader.load(SnapshotFormat.class).findFirst().orElseThrow();
         assertThat(format.image(engine, Buckets.ALL).sizeBytes()).isPositive();
-        return new AuthStore(engine, new SimpleTokens(1, 1));
+        return new AuthStore(engine, new SimpleTokens(1, 1, false));
     }
 }

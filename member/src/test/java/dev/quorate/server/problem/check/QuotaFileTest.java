@@ -70,13 +70,13 @@ class QuotaFileTest {
         Path path = folder.resolve("rules");
         String rules = "reject prefix /a/ keys=100\nend";
         QuotaFile file = open(path, rules);
-        String fingerprint = quotas.fingerprint();
+        String fingerprint = quotas.report(List.of()).fingerprint();
 
         Files.writeString(path, "reject prefix /a/ keys=1");
         assertThat(causes(file)).singleElement().asString().contains("line 2: the file is incomplete");
         Files.delete(path);
         assertThat(causes(file)).singleElement().asString().contains("missing");
-        assertThat(quotas.fingerprint()).isNotEmpty().isEqualTo(fingerprint);
+        assertThat(quotas.report(List.of()).fingerprint()).isNotEmpty().isEqualTo(fingerprint);
 
         Files.writeString(path, rules);
         assertThat(causes(file)).isEmpty();

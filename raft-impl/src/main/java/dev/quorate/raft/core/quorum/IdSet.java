@@ -3,7 +3,6 @@ package dev.quorate.raft.core.quorum;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.StringJoiner;
 import org.apiguardian.api.API;
@@ -18,19 +17,6 @@ public final class IdSet {
 
     private IdSet(long[] ids) {
         this.ids = ids;
-    }
-
-    /**
-     * Creates a set.
-     *
-     * @param ids the ids; duplicates are ignored
-     */
-    public static IdSet of(Collection<Long> ids) {
-        IdSet set = EMPTY;
-        for (long id : ids) {
-            set = set.with(id);
-        }
-        return set;
     }
 
     /** Returns the number of ids. */

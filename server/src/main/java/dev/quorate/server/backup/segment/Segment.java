@@ -26,10 +26,6 @@ public record Segment(TimelineId timeline, LogLink previous, List<LogMark> marks
 
     private static final List<EntryType> TYPES = List.of(EntryType.values());
 
-    public Segment(TimelineId timeline, LogLink previous, List<LogMark> marks, List<Entry> entries) {
-        this(timeline, previous, marks, entries, 0);
-    }
-
     public long lastIndex() {
         return previous.index() + entries.size();
     }

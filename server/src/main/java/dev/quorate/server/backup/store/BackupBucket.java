@@ -60,10 +60,6 @@ public final class BackupBucket implements BackupStore {
     private final String url; // with the endpoint, which the names in messages lack; empty if it is not known
 
     /** @param keys null to write without encryption */
-    public BackupBucket(ObjectStore objects, @Nullable Encryption keys) {
-        this(objects, keys, () -> new SecureRandom().nextLong());
-    }
-
     public BackupBucket(ObjectStore objects, @Nullable Encryption keys, LongSupplier random) {
         this(objects, keys, random, "");
     }
