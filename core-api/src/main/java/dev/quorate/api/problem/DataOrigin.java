@@ -13,8 +13,8 @@ import org.apiguardian.api.API;
  * @param snapshotIndex index of the last snapshot that the member has installed; 0 for none
  * @param sender the sender of that snapshot; 0 if it is unknown
  * @param matchedPeers the peers that a hash check has found to have the same data. Each maps to its
- *     {@linkplain Blame#epochOf epoch} at that time: the index of its last installed snapshot or lifted verdict. A match
- *     no longer counts once the peer has a later epoch.
+ *     {@linkplain Blame#epochOf epoch} at that time: the index of its last installed snapshot or lifted verdict. A
+ *     match no longer counts once the peer has a later epoch.
  */
 @API(status = API.Status.INTERNAL)
 public record DataOrigin(long snapshotIndex, long sender, Map<Long, Long> matchedPeers) {

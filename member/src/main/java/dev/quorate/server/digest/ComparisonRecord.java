@@ -124,7 +124,8 @@ public final class ComparisonRecord {
 
     void begin(long member, long after, long last, Set<Long> majority) {
         VerdictState known = verdicts.get(member);
-        learn(new VerdictState(member, known == null ? 1 : known.round() + 1, after, last, Long.MAX_VALUE, false, majority));
+        learn(new VerdictState(
+                member, known == null ? 1 : known.round() + 1, after, last, Long.MAX_VALUE, false, majority));
     }
 
     Bytes encode() {

@@ -4,8 +4,8 @@ package dev.quorate.server.digest;
 import org.apiguardian.api.API;
 
 /**
- * The finding that a member has or writes other rows than a majority. Its data may have been wrong long before.
- * Other packages see only this part of a {@code VerdictState}.
+ * The finding that a member has or writes other rows than a majority. Its data may have been wrong long before. Other
+ * packages see only this part of a {@code VerdictState}.
  *
  * @param member the outvoted member
  * @param after the entry before the range in which the difference showed; 0 if a hash check has found it

@@ -50,7 +50,8 @@ class FilePipelineTest {
             writeHalf(wal);
             writeHalf(wal);
         }
-        assertThat(WalScan.read(disk, 0, 0, mark -> true).orElseThrow().lastIndex()).isEqualTo(3);
+        assertThat(WalScan.read(disk, 0, 0, mark -> true).orElseThrow().lastIndex())
+                .isEqualTo(3);
         assertThat(disk.list()).hasSize(2);
     }
 

@@ -75,7 +75,8 @@ class WalSparseTest {
             assertThat(disk.allocatingWrites() - before)
                     .as("one for each window")
                     .isBetween(3, 5);
-            assertThat(WalScan.read(disk, 0, 0, mark -> true).orElseThrow().entries()).isEqualTo(written);
+            assertThat(WalScan.read(disk, 0, 0, mark -> true).orElseThrow().entries())
+                    .isEqualTo(written);
 
             write(wal, BLOCKS / 2, 100);
             before = disk.allocatingWrites();

@@ -35,7 +35,8 @@ class BackupBucketTest extends BackupStoreContract {
     }
 
     private BackupStore withKeys(Integer... keys) {
-        return new BackupBucket(bucket, keys.length == 0 ? null : new MemoryBucket.Keys(List.of(keys)), new SecureRandom()::nextLong);
+        return new BackupBucket(
+                bucket, keys.length == 0 ? null : new MemoryBucket.Keys(List.of(keys)), new SecureRandom()::nextLong);
     }
 
     @Override

@@ -301,7 +301,8 @@ class BackupScheduleTest {
         MemoryBucket bucket = new MemoryBucket(10);
         upload(withKeys(bucket, 1), HISTORY);
         leader = true;
-        for (BackupStore store : List.of(withKeys(bucket, 2), new BackupBucket(bucket, null, new SecureRandom()::nextLong))) {
+        for (BackupStore store :
+                List.of(withKeys(bucket, 2), new BackupBucket(bucket, null, new SecureRandom()::nextLong))) {
             createWith(store);
             pass(Duration.ofMinutes(10));
             assertThat(Timelines.serialOf(history.get()))

@@ -472,7 +472,8 @@ final class OutvotedModel {
     private boolean isRight(RestorePoint point) {
         StorageEngine engine = new MapStorageEngine(Buckets.ALL);
         try (SnapshotFile file = point.open(ArchiveModel.FORMAT, world.work.resolve("download"), bytes -> {})) {
-            StoreReplacement.install(engine, new SnapshotMark(point.start().index(), 1, ConfState.EMPTY), file, bytes -> {});
+            StoreReplacement.install(
+                    engine, new SnapshotMark(point.start().index(), 1, ConfState.EMPTY), file, bytes -> {});
         }
         long index = 0;
         try (LogReplay log = world.replayOn(engine)) {

@@ -87,9 +87,9 @@ final class StreamOutput {
     }
 
     /**
-     * Finds out when the relayed pieces have reached the client's socket. A write completes as soon as the relay has the
-     * piece, which is too early. So a future follows the pieces through the channel as a marker, past the HTTP encoders,
-     * and the relay completes it once it has written all that came before.
+     * Finds out when the relayed pieces have reached the client's socket. A write completes as soon as the relay has
+     * the piece, which is too early. So a future follows the pieces through the channel as a marker, past the HTTP
+     * encoders, and the relay completes it once it has written all that came before.
      */
     private void confirm() {
         if (confirming) {

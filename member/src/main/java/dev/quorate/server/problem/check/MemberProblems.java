@@ -203,7 +203,8 @@ public final class MemberProblems {
         polledNanos = now();
         long count = pauses.count(lateNanos > electionNanos, polledNanos);
         if (lateNanos > LONG_PAUSE_ELECTIONS * electionNanos) { // ends with the next poll, and stays among the recent
-            boolean replaceable = wasLeaderAtLastPoll && member.membership().members().size() > 1;
+            boolean replaceable =
+                    wasLeaderAtLastPoll && member.membership().members().size() > 1;
             found.add(ProblemCode.STALL_PAUSES.of(
                     "long",
                     "the process was paused for about " + Math.round(lateNanos / 1e9) + " s"

@@ -37,8 +37,10 @@ class BackupChoiceTest {
         return new KnownSnapshot(
                 "backup-" + id,
                 owner.sharesAddress(HOME.peerUrls()) ? Kind.BACKUP : Kind.FOREIGN,
-                new BackupContent(index, new Position(term, index), /* corrupt= */ false, members, members, Bytes.EMPTY),
-                new BackupOrigin(new Timeline(new TimelineId(id), serial, ancestry), owner, index, /* scheduled= */ true));
+                new BackupContent(
+                        index, new Position(term, index), /* corrupt= */ false, members, members, Bytes.EMPTY),
+                new BackupOrigin(
+                        new Timeline(new TimelineId(id), serial, ancestry), owner, index, /* scheduled= */ true));
     }
 
     private static BackupChoice choose(String suffix, KnownSnapshot... files) {
@@ -62,15 +64,18 @@ class BackupChoiceTest {
     @Test
     void ignoresADrillThatTheClusterHasOutlived() {
         KnownSnapshot drill = state("b", FIRST.restoredAncestry(), at("away", "drill"), FIRST_INDEX + 89);
-        assertThat(restored("", state("a", Ancestry.NONE, HOME, FIRST_INDEX + 1), drill)).isEqualTo("a");
+        assertThat(restored("", state("a", Ancestry.NONE, HOME, FIRST_INDEX + 1), drill))
+                .isEqualTo("a");
     }
 
     @Test
     void waitsForALaterTimelineWithItsTokenUnlessThatBeganEmpty() {
         BackupOwner away = at("away", "token");
         KnownSnapshot neighbour = state("c", Ancestry.NONE, away, FIRST_INDEX + 10);
-        assertThat(restored("", FIRST, state("b", Ancestry.RESTORED, away, FIRST_INDEX + 10))).isEqualTo("none");
-        assertThat(restored("", FIRST, state("b", Ancestry.RESTORED, away, FIRST_INDEX - 1))).isEqualTo("a");
+        assertThat(restored("", FIRST, state("b", Ancestry.RESTORED, away, FIRST_INDEX + 10)))
+                .isEqualTo("none");
+        assertThat(restored("", FIRST, state("b", Ancestry.RESTORED, away, FIRST_INDEX - 1)))
+                .isEqualTo("a");
         assertThat(restored("", FIRST, neighbour)).isEqualTo("a");
         assertThat(restored("", FIRST, state("d", neighbour.restoredAncestry(), away, FIRST_INDEX + 20)))
                 .isEqualTo("a");
@@ -83,7 +88,10 @@ class BackupChoiceTest {
         assertThat(restored("#timelines=b", FIRST, moved, back)).isEqualTo("c");
         assertThat(restored("#timelines=b", back)).isEqualTo("c");
         assertThat(restored(
-                        "#timelines=a,-b", FIRST, moved, state("d", FIRST.restoredAncestry(), at("far", "token"), FIRST_INDEX + 30)))
+                        "#timelines=a,-b",
+                        FIRST,
+                        moved,
+                        state("d", FIRST.restoredAncestry(), at("far", "token"), FIRST_INDEX + 30)))
                 .isEqualTo("none");
         assertThat(choose("#timelines=f", FIRST).obstacle()).contains("no timeline f");
     }
@@ -93,7 +101,8 @@ class BackupChoiceTest {
         assertThat(restored(
                         "",
                         FIRST,
-                        state("b", Ancestry.NONE, BackupOwner.UNKNOWN, FIRST_INDEX - 1).at("archive", Kind.LOG)))
+                        state("b", Ancestry.NONE, BackupOwner.UNKNOWN, FIRST_INDEX - 1)
+                                .at("archive", Kind.LOG)))
                 .isEqualTo("a");
         assertThat(choose(
                                 "",
@@ -123,7 +132,8 @@ class BackupChoiceTest {
 
     @Test
     void offersTheBackupLocationOfAMovedClusterBesideAnEmptyOne() {
-        KnownSnapshot moved = state("b", Ancestry.NONE, at("away", "token"), FIRST_INDEX + 10).at("/own/backup-b", Kind.PROTECTED);
+        KnownSnapshot moved =
+                state("b", Ancestry.NONE, at("away", "token"), FIRST_INDEX + 10).at("/own/backup-b", Kind.PROTECTED);
         assertThat(choose("", moved).choices())
                 .startsWith("To restore timeline b ")
                 .endsWith("To start empty, use --initial-snapshot='/backups#timelines=-b'");
@@ -148,7 +158,8 @@ class BackupChoiceTest {
     @Test
     void readsOrdinarySpellings() {
         assertThat(TimelineSelection.parse("s3://b/p?region=x#Timeline=00A, -b "))
-                .isEqualTo(new TimelineSelection("s3://b/p?region=x", new TimelineId(0xa), Set.of(new TimelineId(0xb))));
+                .isEqualTo(
+                        new TimelineSelection("s3://b/p?region=x", new TimelineId(0xa), Set.of(new TimelineId(0xb))));
         assertThat(TimelineSelection.parse("/backups/#1").location()).isEqualTo("/backups/#1");
     }
 
