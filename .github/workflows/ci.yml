@@ -11,7 +11,20 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: [lint, fast, full, packages, builds]
+        stages:
+          - lint
+          - fast
+          - full static
+          - full simulation
+          - full postgres
+          - full storage
+          - full cluster
+          - full load
+          - full api
+          - full tools
+          - full rest
+          - packages
+          - builds
     runs-on: ubuntu-24.04
     container:
       image: golang:1.26-bookworm # dev/install-etcd takes etcd 3.4 from Debian 12
