@@ -62,6 +62,9 @@ public interface Hold extends AutoCloseable {
      * this and all other releases of the client wait for 2.5 s together. After that the client goes on trying in the
      * background. Further calls do nothing.
      *
+     * <p>A loss just before this call can go unreported if the connection breaks during the release, or if the member
+     * lags or does not answer within 200 ms.
+     *
      * @throws HoldLostException if the hold had been lost
      */
     @Override

@@ -111,6 +111,11 @@ public interface Quorate extends AutoCloseable {
      * each restart may begin the TTL again, or continue it from an earlier checkpoint. A user needs the permissions to
      * read and to write the key.
      *
+     * <p>Each such key has a lease of its own, which takes memory in the store. This client revokes the lease when it
+     * deletes or overwrites the key. If another client does so, this one notices only at its later puts with a TTL, and
+     * otherwise the lease stays until it expires. To rename a key and keep its lease, put the new key and delete the
+     * old one in one transaction, because this client might revoke the lease between two calls.
+     *
      * @param ttl positive; rounded up to whole seconds, and to the minimum of the store, which is 2 s by default
      * @return the revision of the change
      * @throws UnknownOutcomeException if the value may have been stored; it then has its TTL
@@ -303,6 +308,9 @@ public interface Quorate extends AutoCloseable {
      * counts: the lock {@code a} also waits for the lock {@code a/b}, and for an ordinary key {@code a/c}, which is
      * logged. {@link NamedLocks} has reentrant locks with independent names.
      *
+     * <p>The release of a lock revokes its lease. A client that locks often grants its next leases in advance, and
+     * revokes an unused one after at most 4 s.
+     *
      * @throws QuorateException if the store refuses the key, as without permission or space
      * @throws IllegalStateException if this is closed, also during the wait
      */
@@ -448,6 +456,9 @@ public interface Quorate extends AutoCloseable {
      * stops the member if the URL has started it. Leader tasks are interrupted first, and get half of the time limit to
      * return while all holds are still valid. An unavailable store delays this {@linkplain Hold#close only briefly}.
      * Later calls throw {@link IllegalStateException}.
+     *
+     * <p>A listener can still be running when this returns. An embedded member that serves HTTP, to clients or to
+     * peers, keeps the JVM from exiting until it is closed.
      */
     @Override
     void close();

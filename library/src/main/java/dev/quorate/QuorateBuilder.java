@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Options of a {@link Quorate}. {@link #open} refuses an option that has no effect for the URL, such as a user for
  * {@code mem:} or a certificate for {@code http}. Not thread-safe.
+ *
+ * <p>There is no option for an {@code SSLContext}, because the client could not add its certificate rules to one.
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class QuorateBuilder {
@@ -70,6 +72,9 @@ public final class QuorateBuilder {
      * Also uses the members that a remote cluster lists, so that the client still connects after those of the URL have
      * been replaced. The endpoints of the URL stay. A member is added only once it has answered at the URL that it
      * advertises.
+     *
+     * <p>Only voters are added. A URL is skipped if it belongs to another cluster, or has another scheme than the
+     * store's URL. By default, the client never reads the list.
      *
      * @param interval how often the list is read
      */
@@ -151,6 +156,8 @@ public final class QuorateBuilder {
      * Sets what runs listeners and completes futures; by default daemon threads, as many as are needed. It must not
      * block or drop a task. Those threads take over a task that it rejects or runs on the calling thread. Closing the
      * store does not shut it down.
+     *
+     * <p>A listener is never called concurrently with itself, but different listeners and callbacks can run at once.
      */
     public QuorateBuilder executor(Executor executor) {
         this.executor = Arguments.present(executor, "executor");
@@ -183,6 +190,9 @@ public final class QuorateBuilder {
     /**
      * Opens the store. An embedded member is ready on return; in a cluster, this waits for a majority of the members.
      * With the autopilot, a new cluster waits for all seeds, and a seed waits until it votes.
+     *
+     * <p>If the JVM shuts down during the wait, this throws a {@code BootException} within about 3 s. So a shutdown
+     * hook can wait for the calling thread.
      *
      * @return the store; the caller closes it
      * @throws IllegalArgumentException if the URL is malformed, or an option does not suit it

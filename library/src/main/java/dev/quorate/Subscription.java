@@ -15,7 +15,11 @@ public interface Subscription extends AutoCloseable {
      */
     CompletionStage<Void> ended();
 
-    /** Ends the subscription. Its own listener may call this. Further calls do nothing. */
+    /**
+     * Ends the subscription. Its own listener may call this. Further calls do nothing.
+     *
+     * <p>The listener can still be running when this returns.
+     */
     @Override
     void close();
 }

@@ -20,6 +20,8 @@ import java.util.concurrent.Future;
 /**
  * Renewals of many leases on one stream. A lease has at most one request in flight. Callers who come meanwhile share
  * the next one, so a response always proves a renewal after the call.
+ *
+ * <p>Without a response within 500 ms, a renewal is retried on the next endpoint or on a new connection.
  */
 final class Renewals extends Exchange {
     private static final long PATIENCE_NANOS = 500_000_000;

@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * the cluster id, so the reader asks whether the store still has these facts. The reads are linearizable, so a member
  * that lags cannot contradict them.
  *
+ * <p>A watch therefore misses a restore if the restored store has the same cluster id, has reached the watch's
+ * revision, and contains the last change that the watch delivered. A view misses it if, in addition, the prefix has as
+ * many keys at the view's revision as the view has, and the first 100 of them have the same revisions.
+ *
  * @param clusterId 0 if unknown
  * @param revision a revision that the store has reached; the reader knows all changes of the range up to it
  * @param last the latest of these changes, if the reader has seen one

@@ -25,6 +25,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>The store is one member in memory, unless a parameter asks for a cluster. It is closed after the last
  * {@code @AfterEach} method. The annotation of a method replaces that of its class, and that of a nested class replaces
  * that of the enclosing one.
+ *
+ * <p>The dynamic tests of one {@code @TestFactory} share a store. Constructors and {@code @BeforeAll} methods cannot
+ * declare these parameters. Calls of the client time out after 2 minutes, or after 10 s if the test also declares a
+ * cluster.
  */
 @API(status = API.Status.EXPERIMENTAL)
 @Documented

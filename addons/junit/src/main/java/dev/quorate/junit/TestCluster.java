@@ -53,6 +53,11 @@ import org.jspecify.annotations.Nullable;
  * second, as etcd does.
  *
  * <p>Thread-safe. Methods that wait throw an {@link IllegalStateException} after two minutes, or on an interrupt.
+ *
+ * <p>If the machine can stall for more than a second, raise the {@linkplain Builder#setting setting}
+ * {@code election-timeout}. That also raises the minimum lease TTL of 2 s.
+ *
+ * <p>A cluster cannot crash a member, delay messages or start an additional member.
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class TestCluster implements AutoCloseable {
@@ -268,6 +273,9 @@ public final class TestCluster implements AutoCloseable {
     /**
      * Starts a member again with its data, after stopping it if it runs. An isolated member stays isolated. If it is
      * part of a majority, this method {@linkplain #awaitLeader waits} until it serves clients.
+     *
+     * <p>A member that restarts during a partition serves no calls until it can connect to a majority. That may take
+     * several seconds after {@link #heal}.
      */
     public synchronized void restart(TestMember member) {
         requireOwn(member);

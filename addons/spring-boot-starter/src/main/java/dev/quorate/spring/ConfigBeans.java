@@ -39,6 +39,9 @@ import org.springframework.util.ClassUtils;
  * Gives a configuration change to all beans or to none. It tries the change on new instances, then applies it to the
  * beans with an undo, and only then publishes it. Is loaded only with Spring Cloud, whose own refresher would load all
  * files and other imports again. Not thread-safe.
+ *
+ * <p>A retry first tests the new values on a temporary instance of the bean that has failed. If that instance accepts
+ * them, but the real bean fails again, there are no more retries until the key is written again.
  */
 final class ConfigBeans {
     private static final String SCOPE = "refresh";

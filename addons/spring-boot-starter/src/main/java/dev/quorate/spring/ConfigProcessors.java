@@ -26,6 +26,11 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Runs the environment post-processors that Boot runs after it has loaded the files. It uses reflection, because their
  * interface and the bootstrap context have another package in each version of Boot.
+ *
+ * <p>Each runs once without the stored properties, once with them, and after each change. A property source that
+ * differs in each run, for example by a random ID, keeps all values of the first run. A post-processor that throws in
+ * the run without stored properties is not run again, so it never sees them. Only the listeners and initializers that
+ * the first run adds to the application take effect.
  */
 final class ConfigProcessors implements Consumer<ConfigurableEnvironment> {
     static final int ORDER = ConfigDataEnvironmentPostProcessor.ORDER + 1;

@@ -16,7 +16,11 @@ final class ConfigRejection extends RuntimeException {
     private static final int PROCESSOR_BACKOFF_MAX = 16;
     private static final int BEAN_BACKOFF_MAX = 1024; // each retry shows the values in the environment for a moment
 
-    /** The longest pause between retries in seconds, or 0 if the change is not retried. */
+    /**
+     * The longest pause between retries in seconds, or 0 if the change is not retried.
+     *
+     * <p>That is 16 seconds after the failure of a post-processor, and 17 minutes after that of a bean.
+     */
     final int backoffMax;
 
     private ConfigRejection(String reason, int backoffMax) {

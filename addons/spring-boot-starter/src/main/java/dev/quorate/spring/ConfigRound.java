@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 /**
  * Applies as many pending transactions as the application accepts, each completely or not at all. A transaction is
  * known by a number that grows with its revision, so the result does not depend on which of them have arrived together.
+ *
+ * <p>A key leaves its transaction only when a later write of that key has been applied. A transaction whose keys have
+ * all been overwritten in this way is dropped.
  */
 final class ConfigRound {
     /** Most rejected transactions of which combinations are tried. */

@@ -8,6 +8,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Announces changed services on a thread of its own, so that a slow listener delays no lookup. Announcements are
  * repeated, because Spring Cloud Gateway can keep the older result of two overlapping refreshes. Thread-safe.
+ *
+ * <p>While the context runs, a change is announced at once, again after 1 s, and then every 30 s.
  */
 final class Heartbeats {
     private static final long SETTLED_SECONDS = 1;

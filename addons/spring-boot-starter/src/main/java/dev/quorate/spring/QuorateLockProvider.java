@@ -34,6 +34,9 @@ import org.apiguardian.api.API;
  *
  * <p>In an outage, an extension is retried until the lock's deadline. After a failed unlock, or an acquisition with an
  * unknown outcome, a daemon thread retries the release, until that deadline or until the store is closed.
+ *
+ * <p>With ShedLock's {@code KeepAliveLockProvider}, the unlock waits for a pending extension. If the process ends
+ * before a release succeeds, the lock stays until {@code lockAtMostFor} has passed.
  */
 @API(status = API.Status.EXPERIMENTAL)
 public final class QuorateLockProvider implements ExtensibleLockProvider {

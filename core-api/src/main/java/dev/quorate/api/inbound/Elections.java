@@ -56,6 +56,8 @@ public interface Elections {
     /**
      * Reports the current leader and each later change of leader or value.
      *
+     * <p>The same leader can be reported twice, if its campaign is retried on another member or after a restart.
+     *
      * @param name election name
      * @param observer receives the leaders
      * @return handle to end the observation

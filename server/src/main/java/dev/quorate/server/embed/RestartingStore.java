@@ -27,6 +27,10 @@ import org.slf4j.Logger;
  *
  * <p>One thread closes and launches the members. It exists from the start, because a JVM without memory cannot create
  * one. It repeats each step that runs out of memory.
+ *
+ * <p>The pause between attempts grows from 100 ms to 10 s. The data directory stays locked meanwhile, and an instance
+ * on PostgreSQL still rejects a former primary. A restart does not repeat {@code force-new-cluster}, and never creates
+ * a store.
  */
 final class RestartingStore {
     private static final Logger LOG = Logs.of(RestartingStore.class);
