@@ -28,6 +28,7 @@ class ModuleRulesTest {
                     .getLocation());
     private static final Path ROOT = Path.of("..", "..");
     private static final Path GUIDE = ROOT.resolve("docs/java/spring-boot.md");
+    private static final Path REFERENCE = ROOT.resolve("docs/java/spring-configuration.md");
 
     private static API.Status status(Class<?> type) {
         API mark = type.getNestHost().getAnnotation(API.class);
@@ -82,7 +83,8 @@ class ModuleRulesTest {
                         "\"(quorate\\.[^\"]+)\", \"type\"",
                         Path.of("src/main/resources/META-INF/spring-configuration-metadata.json")))
                 .containsExactlyInAnyOrderElementsOf(names);
-        assertThat(find("`(quorate\\.[a-z.-]+)`", GUIDE)).hasSameElementsAs(names);
+        assertThat(find("`(quorate\\.[a-z.-]+)`", REFERENCE)).hasSameElementsAs(names);
+        assertThat(find("`(quorate\\.[a-z.-]+)`", GUIDE)).isSubsetOf(names);
     }
 
     @Test
@@ -91,8 +93,10 @@ class ModuleRulesTest {
         String example = Files.readString(sources.resolve("ReportJob.java"))
                 + Files.readString(sources.resolve("Application.java"))
                 + Files.readString(Path.of("src/test/java/dev/quorate/spring/GuideTest.java"));
-        assertThat(find("(?s)```java\n(.*?)```", GUIDE))
-                .isNotEmpty()
-                .allSatisfy(block -> assertThat(example).containsIgnoringWhitespaces(block));
+        for (Path page : List.of(GUIDE, REFERENCE)) {
+            assertThat(find("(?s)```java\n(.*?)```", page))
+                    .isNotEmpty()
+                    .allSatisfy(block -> assertThat(example).containsIgnoringWhitespaces(block));
+        }
     }
 }

@@ -43,11 +43,12 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Runs the starter with only the permissions that "Spring in production" prints. */
+/** Runs the starter with only the permissions that "Spring in production" and the Spring reference print. */
 @Tag("slow")
 @Timeout(120)
 class ProductionGuideTest {
     private static final Path PAGE = Path.of("../../docs/java/spring-production.md");
+    private static final Path REFERENCE = PAGE.resolveSibling("spring-configuration.md");
 
     private final EmbeddedMember member = EmbeddedMember.inMemory()
             .settings(Map.of("bcrypt-cost", "4"))
@@ -107,8 +108,8 @@ class ProductionGuideTest {
     void runsTheSampleWithTheGrantsOfTheCommands() throws Exception {
         assertThat(Files.readString(Path.of("src/test/java/dev/quorate/spring/ProductionGuideTest.java"))
                         .replace("static class", "class"))
-                .containsIgnoringWhitespaces(find("(?s)```java(.*?)```").get(0).group(1));
-        SpringApplicationBuilder shop = shopWith(find("grant-permission shop (\\w+) (\\S+) --prefix"));
+                .containsIgnoringWhitespaces(find(PAGE, "(?s)```java(.*?)```").get(0).group(1));
+        SpringApplicationBuilder shop = shopWith(find(PAGE, "grant-permission shop (\\w+) (\\S+) --prefix"));
         BlockingQueue<Change> writes = new LinkedBlockingQueue<>();
         try (Quorate root = Quorate.builder(member.clientUrls().get(0))
                         .user("root", "secret")
@@ -127,7 +128,7 @@ class ProductionGuideTest {
     @Test
     void runsTheOtherFeaturesWithTheGrantsOfTheTable() throws Exception {
         member.client().put("config/shop,prod/size", "7");
-        try (ConfigurableApplicationContext context = shopWith(find("`(read|write|readwrite) (\\S+/)`"))
+        try (ConfigurableApplicationContext context = shopWith(find(REFERENCE, "`(read|write|readwrite) (\\S+/)`"))
                 .run(
                         "--spring.application.name=shop",
                         "--spring.profiles.active=prod",
@@ -148,9 +149,9 @@ class ProductionGuideTest {
         }
     }
 
-    private static List<MatchResult> find(String pattern) throws Exception {
+    private static List<MatchResult> find(Path page, String pattern) throws Exception {
         return Pattern.compile(pattern)
-                .matcher(Files.readString(PAGE))
+                .matcher(Files.readString(page))
                 .results()
                 .toList();
     }

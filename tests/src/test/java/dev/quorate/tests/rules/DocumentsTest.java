@@ -47,7 +47,7 @@ class DocumentsTest {
                     "java.util")
             .map(name -> "import " + name + ".*;\n")
             .collect(Collectors.joining());
-    private static final List<String> PAGES = List.of("README.md", "docs/java/embedding.md");
+    private static final List<String> PAGES = List.of("README.md", "docs/java/embedding.md", "docs/java/reference.md");
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```java\\R(.*?)^```");
     private static final Pattern IMPORT = Pattern.compile("(?m)^import [^;]*;");
