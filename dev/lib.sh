@@ -31,9 +31,3 @@ retry() {
     sleep 0.2
   done
 }
-
-# Stops the background process $1, and waits until it has exited.
-terminate() {
-  kill "$1"
-  wait "$1" || true
-}
