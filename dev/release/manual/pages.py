@@ -18,6 +18,7 @@ from mkdocs.structure.files import File, Files
 HERE = Path(__file__).resolve().parent
 TOP = HERE.parents[2]
 INDEX = "docs/README.md"
+INDEXES = (INDEX, "docs/contributors/README.md")
 IMAGES = (".png", ".svg", ".jpg", ".gif")
 LINK = re.compile(r"(?<=]\()(?!\w+:)[^)#\s]+(?=[)#])")
 FENCED = re.compile(r"(?ms)(^```.*?^```)")
@@ -86,11 +87,12 @@ def indent_lists(prose: str) -> str:
 
 
 def navigation(documents: list[str]) -> Navigation:
-    """Follows the headings and table rows of the index. Pages that the index lacks come last."""
+    """Follows the headings and table rows of the indexes. Pages that they lack come last."""
     tabs: Navigation = [{"Home": "README.md"}, {"Contents": INDEX}]
     tab = section = tabs
-    unlisted = dict.fromkeys(name for name in documents if name != INDEX)
-    for line in (TOP / INDEX).read_text(encoding="utf-8").splitlines():
+    unlisted = dict.fromkeys(name for name in documents if name not in INDEXES)
+    lines = [(index, line) for index in INDEXES for line in (TOP / index).read_text(encoding="utf-8").splitlines()]
+    for index, line in lines:
         if line.startswith("## "):
             tab = section = []
             tabs.append({line[3:]: tab})
@@ -98,7 +100,7 @@ def navigation(documents: list[str]) -> Navigation:
             section = []
             tab.append({line[4:]: section})
         elif row := re.match(r"\| \[(.*?)]\(([^)#]+)", line):
-            path = resolve(INDEX, row[2])
+            path = resolve(index, row[2])
             unlisted.pop(path, None)
             for name in [name for name in unlisted if name.startswith(f"{path}/")]:
                 del unlisted[name]  # a folder has one entry, whose page lists its files
