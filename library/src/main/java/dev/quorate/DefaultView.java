@@ -20,13 +20,13 @@ final class DefaultView implements View {
     private static final long ASSIGNMENT_NANOS = 100_000_000;
 
     private final LocalView copy;
-    private final Listening listening;
+    private final ListenerSubscription subscription;
     private final CompletableFuture<Boolean> assigned;
 
-    private DefaultView(LocalView copy, Listening listening, CompletableFuture<Boolean> assigned) {
+    private DefaultView(LocalView copy, ListenerSubscription subscription, CompletableFuture<Boolean> assigned) {
         this.assigned = assigned;
         this.copy = copy;
-        this.listening = listening;
+        this.subscription = subscription;
     }
 
     /** Starts a view, and returns after its first list. */
@@ -34,18 +34,18 @@ final class DefaultView implements View {
         KeyRange range = KeyRange.prefix(Arguments.present(prefix, "prefix"));
         CompletableFuture<Boolean> assigned = new CompletableFuture<>();
         WorkLog log = context.log("the view of", prefix);
-        Listening listening = new Listening(context, listener, log, assigned);
+        ListenerSubscription subscription = new ListenerSubscription(context, listener, log, assigned);
         LocalView copy = LocalView.start(
                 context.services(),
                 context.scheduler(),
                 range,
                 PageSizes.KEYS_MAX,
                 log,
-                (events, revision) -> listening.deliver(events, false));
-        listening.attach(copy.started(), copy::ended, copy::close, copy::recover);
-        listening.awaitStart(copy.started(), copy::listedKeys);
-        View view = new DefaultView(copy, listening, assigned);
-        if (!listener.equals(Listening.NO_LISTENER)) {
+                (events, revision) -> subscription.deliver(events, false));
+        subscription.attach(copy.started(), copy::ended, copy::close, copy::recover);
+        subscription.awaitStart(copy.started(), copy::listedKeys);
+        View view = new DefaultView(copy, subscription, assigned);
+        if (!listener.equals(ListenerSubscription.NO_LISTENER)) {
             var unused = context.scheduler().schedule(() -> assigned.complete(true), ASSIGNMENT_NANOS);
         }
         return view;
@@ -67,13 +67,13 @@ final class DefaultView implements View {
         if (!assigned.isDone()) {
             assigned.complete(true);
         }
-        listening.requireNotFailed();
+        subscription.requireNotFailed();
     }
 
     @Override
     public Snapshot await(long revision) throws InterruptedException {
         use();
-        if (listening.isListenerThread()) {
+        if (subscription.isListenerThread()) {
             if (copy.state().revision() < revision) {
                 throw new IllegalStateException("the listener of a view cannot wait for a later revision of that view");
             }
@@ -81,11 +81,11 @@ final class DefaultView implements View {
         }
         try {
             // A store that does not answer cannot contradict the state.
-            if (!listening.completesInTime(copy.await(revision)) && !copy.hasReached(revision)) {
-                throw listening.timeout();
+            if (!subscription.completesInTime(copy.await(revision)) && !copy.hasReached(revision)) {
+                throw subscription.timeout();
             }
         } catch (QuorateException e) {
-            listening.requireNotFailed(); // the copy reports the listener's failure as a close
+            subscription.requireNotFailed(); // the copy reports the listener's failure as a close
             throw e;
         }
         return snapshot();
@@ -93,11 +93,11 @@ final class DefaultView implements View {
 
     @Override
     public CompletionStage<Void> ended() {
-        return listening.ended();
+        return subscription.ended();
     }
 
     @Override
     public void close() {
-        listening.close();
+        subscription.close();
     }
 }

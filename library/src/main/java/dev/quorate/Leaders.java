@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 /** The leader of an election, read once or followed with a view of the candidates. Thread-safe. */
 final class Leaders {
     private final Bytes prefix;
-    private final Listening listening;
+    private final ListenerSubscription subscription;
     private @Nullable Event reported; // guarded by this, like the next field
     private CompletionStage<?> delivery = CompletableFuture.completedFuture(null);
 
-    private Leaders(Bytes prefix, Listening listening) {
+    private Leaders(Bytes prefix, ListenerSubscription subscription) {
         this.prefix = prefix;
-        this.listening = listening;
+        this.subscription = subscription;
     }
 
     static Optional<Entry> read(Context context, Bytes name) {
@@ -56,14 +56,14 @@ final class Leaders {
     static Subscription follow(Context context, Bytes name, Consumer<Optional<Entry>> listener) {
         KeyRange range = KeyQueue.first(name).range();
         WorkLog log = context.log("the follower of", name);
-        Listening listening = new Listening(
+        ListenerSubscription subscription = new ListenerSubscription(
                 context,
                 changes -> listener.accept(Optional.of(changes.get(0))
                         .filter(change -> !change.deleted())
                         .map(change -> new Entry(change.keyBytes(), change.bytes(), change.revision()))),
                 log,
                 CompletableFuture.completedFuture(true));
-        Leaders leaders = new Leaders(range.key(), listening);
+        Leaders leaders = new Leaders(range.key(), subscription);
         CompletableFuture<LocalView> started = new CompletableFuture<>();
         LocalView queue = LocalView.start(
                 context.services(),
@@ -72,11 +72,11 @@ final class Leaders {
                 PageSizes.KEYS_MAX,
                 log,
                 (events, revision) -> started.thenCompose(leaders::report));
-        listening.attach(queue.started(), queue::ended, queue::close, queue::recover);
-        listening.awaitStart(queue.started(), queue::listedKeys);
+        subscription.attach(queue.started(), queue::ended, queue::close, queue::recover);
+        subscription.awaitStart(queue.started(), queue::listedKeys);
         started.complete(queue);
         leaders.report(queue); // a first list without keys has no events
-        return listening;
+        return subscription;
     }
 
     /** Delivers a new leader as a put, and the lack of one as a deletion. */
@@ -86,7 +86,7 @@ final class Leaders {
                 .orElseGet(() -> new Event(EventType.DELETE, new KeyValue(prefix, 0, 0, 0, Bytes.EMPTY, 0), null));
         if (!now.equals(reported)) {
             reported = now;
-            delivery = delivery.thenCompose(earlier -> listening.deliver(List.of(now), false));
+            delivery = delivery.thenCompose(earlier -> subscription.deliver(List.of(now), false));
         }
         return delivery;
     }

@@ -268,7 +268,7 @@ public interface Quorate extends AutoCloseable {
 
     /** Like {@link #view(String)}, for bytes. */
     default View view(Bytes prefix) {
-        return view(prefix, Listening.NO_LISTENER);
+        return view(prefix, ListenerSubscription.NO_LISTENER);
     }
 
     /**

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The start of a watch or a view on a store that never answers. */
 @Timeout(60)
-class ListeningTest {
+class ListenerSubscriptionTest {
     private final CompletableFuture<RangeResponse> page = new CompletableFuture<>();
     private final CompletableFuture<Boolean> streamClosed = new CompletableFuture<>();
     private Runnable onCreate = () -> {};

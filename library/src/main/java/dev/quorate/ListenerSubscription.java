@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The user's side of a watch or a view: calls the listener on the executor, and reports the end there. Thread-safe. */
-final class Listening implements Subscription, Tracked {
+final class ListenerSubscription implements Subscription, Tracked {
     /** Is never called, so that a view without a listener does not depend on a free thread of the executor. */
     static final Consumer<List<Change>> NO_LISTENER = changes -> {};
 
@@ -46,7 +46,7 @@ final class Listening implements Subscription, Tracked {
      *
      * @param firstCall the listener is not called before this completes
      */
-    Listening(Context context, Consumer<List<Change>> listener, WorkLog log, CompletionStage<?> firstCall) {
+    ListenerSubscription(Context context, Consumer<List<Change>> listener, WorkLog log, CompletionStage<?> firstCall) {
         this.context = context;
         this.log = log;
         this.firstCall = firstCall;
@@ -61,17 +61,17 @@ final class Listening implements Subscription, Tracked {
             throw new IllegalArgumentException("the revision is negative: " + fromRevision);
         }
         WorkLog log = context.log("the watch of", prefix);
-        Listening listening = new Listening(context, listener, log, CompletableFuture.completedFuture(true));
+        ListenerSubscription subscription = new ListenerSubscription(context, listener, log, CompletableFuture.completedFuture(true));
         ChangeFeed feed = ChangeFeed.start(
                 context.services(),
                 context.scheduler(),
                 range,
                 fromRevision,
                 log,
-                (events, revision) -> listening.deliver(events, true));
-        listening.attach(feed.started(), feed::ended, feed::close, feed::recover);
-        listening.awaitStart(feed.started(), () -> 0);
-        return listening;
+                (events, revision) -> subscription.deliver(events, true));
+        subscription.attach(feed.started(), feed::ended, feed::close, feed::recover);
+        subscription.awaitStart(feed.started(), () -> 0);
+        return subscription;
     }
 
     /** Makes this subscription and its recipe end together. A failure to start is thrown instead of logged. */
