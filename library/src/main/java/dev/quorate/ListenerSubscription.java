@@ -61,7 +61,8 @@ final class ListenerSubscription implements Subscription, Tracked {
             throw new IllegalArgumentException("the revision is negative: " + fromRevision);
         }
         WorkLog log = context.log("the watch of", prefix);
-        ListenerSubscription subscription = new ListenerSubscription(context, listener, log, CompletableFuture.completedFuture(true));
+        ListenerSubscription subscription =
+                new ListenerSubscription(context, listener, log, CompletableFuture.completedFuture(true));
         ChangeFeed feed = ChangeFeed.start(
                 context.services(),
                 context.scheduler(),

@@ -108,7 +108,8 @@ class ProductionGuideTest {
     void runsTheSampleWithTheGrantsOfTheCommands() throws Exception {
         assertThat(Files.readString(Path.of("src/test/java/dev/quorate/spring/ProductionGuideTest.java"))
                         .replace("static class", "class"))
-                .containsIgnoringWhitespaces(find(PAGE, "(?s)```java(.*?)```").get(0).group(1));
+                .containsIgnoringWhitespaces(
+                        find(PAGE, "(?s)```java(.*?)```").get(0).group(1));
         SpringApplicationBuilder shop = shopWith(find(PAGE, "grant-permission shop (\\w+) (\\S+) --prefix"));
         BlockingQueue<Change> writes = new LinkedBlockingQueue<>();
         try (Quorate root = Quorate.builder(member.clientUrls().get(0))

@@ -14,8 +14,8 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Checks that a parser throws only its declared exception, and that its work is in proportion to its input. Any
- * other exception, a failed assertion or a stack overflow fails the test. Every new parser needs such a test:
+ * Checks that a parser throws only its declared exception, and that its work is in proportion to its input. Any other
+ * exception, a failed assertion or a stack overflow fails the test. Every new parser needs such a test:
  *
  * <pre>{@code
  * new Mutations(IOException.class, Endpoint::parse).checkMutationsOf("https://[::1]:2379/a", "unix:///a/b");

@@ -22,9 +22,8 @@ import java.util.function.Function;
 
 /**
  * The leader's hash checks on a store that is compacted at its latest revision. While it holds only a lock that comes
- * and goes, healthy members have different hashes. Later it is idle, and a stored value becomes wrong. Healthy
- * members must get no alarm, and the wrong value must be found. Each eighth seed of the profile {@code corrupt} runs
- * this.
+ * and goes, healthy members have different hashes. Later it is idle, and a stored value becomes wrong. Healthy members
+ * must get no alarm, and the wrong value must be found. Each eighth seed of the profile {@code corrupt} runs this.
  */
 final class CompactedStores implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
