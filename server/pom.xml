@@ -40,13 +40,13 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Class path of the dependencies, for dev/test/simulate -->
+        <!-- Class path of the dependencies, for dev/test/simulate and dev/test/plant, which also compiles member -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
             <id>class-path</id><phase>${class-path.phase}</phase><goals><goal>build-classpath</goal></goals>
             <configuration>
-              <includeScope>compile</includeScope><excludeGroupIds>dev.quorate</excludeGroupIds>
+              <includeScope>runtime</includeScope><excludeGroupIds>dev.quorate</excludeGroupIds>
               <outputFile>${project.build.directory}/classpath</outputFile>
             </configuration>
           </execution>
