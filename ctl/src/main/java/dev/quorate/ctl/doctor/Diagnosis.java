@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.doctor;
 
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.StatusResponse;
 import dev.quorate.api.problem.Problem;
@@ -185,12 +186,14 @@ final class Diagnosis {
             findings.unchecked(
                     Check.ACCESS, source.address(), source.isMetricsPort() ? "it is a metrics port" : reason);
         } else if (source.silence().isEmpty()) {
+            String remedy = reason.endsWith(EtcdError.CONTEXT_DEADLINE_EXCEEDED.text())
+                    ? "repeat with a longer --command-timeout"
+                    : "give a valid --user, or a --cert whose common name is a user";
             findings.problem(
                     Check.ACCESS,
                     source.address(),
                     reason,
-                    "give a valid --user, or a --cert whose common name is a user; a login by password needs "
-                            + (findings.database ? "the database" : "a quorum"));
+                    remedy + "; a login by password needs " + (findings.database ? "the database" : "a quorum"));
         }
     }
 

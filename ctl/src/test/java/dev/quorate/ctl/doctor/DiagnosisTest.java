@@ -74,6 +74,23 @@ class DiagnosisTest {
                 .containsExactly(ProblemCode.MEMBERS_MISMATCH.remedy());
     }
 
+    @Test
+    void doesNotBlameTheCredentialsForALoginThatTimesOut() {
+        assertThat(remedyOfARefusal("context deadline exceeded")).startsWith("repeat with a longer --command-timeout");
+        assertThat(remedyOfARefusal("etcdserver: user name is empty")).startsWith("give a valid --user");
+    }
+
+    private static String remedyOfARefusal(String reason) {
+        Map<Check, String> gaps = new HashMap<>(Map.of(Check.VERSIONS, reason));
+        Source source =
+                new Source("h:1", true, "", null, List.of(), null, 0, Samples.parse(""), "", List.of(), gaps, 0, null);
+        return Diagnosis.of(List.of(source), Map.of(), List.of(), Instant.ofEpochSecond(NOW)).problems.keySet().stream()
+                .filter(finding -> finding.check() == Check.ACCESS)
+                .findFirst()
+                .orElseThrow()
+                .remedy();
+    }
+
     /** Each of three members has these gaps, and reports the problem at its position. */
     private static Findings findingsOf(Map<Check, String> gaps, List<List<Problem>> problems) {
         return findingsOf(gaps, problems, 9, hash(0, 5));
