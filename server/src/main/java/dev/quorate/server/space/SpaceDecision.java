@@ -25,7 +25,7 @@ record SpaceDecision(Step step, long memberId) {
 
     /**
      * Decides without side effects. Voters defragment one at a time, and the leader goes last. The alarm is cleared
-     * whoever has raised it, even a client.
+     * regardless of which member or client raised it.
      *
      * @param members all reachable voters by their id, with the leader
      * @param alarm whether {@code NOSPACE} is active
