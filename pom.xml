@@ -57,7 +57,7 @@
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Time limit of each test and life-cycle method without @Timeout. The thread dump names a test that ignores the interrupt.
-         Autodetection loads SeedReport, which adds the seed to each failure. -->
+         Autodetection loads SeedReport, which adds the seed to each failure, and CostReport. -->
     <test.timeout>10m</test.timeout>
     <test.limits>
       junit.jupiter.execution.timeout.default = ${test.timeout}

@@ -27,7 +27,7 @@
       <plugin><artifactId>maven-jar-plugin</artifactId><executions><execution><id>test-jar</id><goals><goal>test-jar</goal></goals></execution></executions></plugin>
       <plugin><artifactId>maven-dependency-plugin</artifactId>
         <!-- The tests find it at run time. -->
-        <configuration><ignoredDependencies><dependency>dev.quorate:quorate-security</dependency></ignoredDependencies></configuration>
+        <configuration><ignoredDependencies><dependency>dev.quorate:quorate-security</dependency><dependency>dev.quorate:quorate-core-api:test-jar</dependency></ignoredDependencies></configuration>
       </plugin>
     </plugins>
   </build>
@@ -38,6 +38,7 @@
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
+        <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><type>test-jar</type><scope>test</scope></dependency> <!-- for its JUnit extensions -->
         <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><scope>test</scope></dependency>
       </dependencies>

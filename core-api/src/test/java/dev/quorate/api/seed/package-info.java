@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The seed of the random tests of all modules. */
+/** The seed of the random tests of all modules, and the JUnit extensions that report on each test. */
 @NullMarked
 package dev.quorate.api.seed;
 
