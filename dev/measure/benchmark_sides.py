@@ -41,7 +41,7 @@ def run(*argv: str | Path) -> None:
 
 
 def build_tools() -> None:
-    run(TOP / "dev/install-etcd", "3.7.5")
+    run(TOP / "dev/install-etcd", "--benchmark", "3.7.5")
     run("go", "build", "-C", TOP / "dev/measure/scale", "-trimpath", "-o", SCALE)
 
 
