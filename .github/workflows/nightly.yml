@@ -29,7 +29,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: micromamba create -q -y -p /opt/s3 -c conda-forge seaweedfs=4.09 age=1.3.1
       - run: micromamba create -q -y -p /opt/jdk-25 -c conda-forge openjdk=25
-      - run: micromamba create -q -y -p /opt/helm -c conda-forge kubernetes-helm && echo /opt/helm/bin >> "$GITHUB_PATH"
+      - run: micromamba create -q -y -p /opt/helm -c conda-forge kubernetes-helm=4.2.0 && echo /opt/helm/bin >> "$GITHUB_PATH"
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/cache/restore@v4
         id: cache
