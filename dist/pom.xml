@@ -180,7 +180,10 @@
       <!-- Writes all archives and the Debian package to target/packages: mvn -Dquick=dist -Dpackages -pl dist -am package -->
       <id>packages</id>
       <activation><property><name>packages</name><value>true</value></property></activation>
-      <properties><assemble.phase>package</assemble.phase></properties>
+      <properties>
+        <assemble.phase>package</assemble.phase>
+        <packages.runtime>true</packages.runtime> <!-- false omits the packages that bundle Java -->
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -195,6 +198,7 @@
                     <argument>${project.build.directory}</argument>
                     <argument>${java.home}</argument>
                     <argument>${project.build.outputTimestamp}</argument>
+                    <argument>${packages.runtime}</argument>
                   </arguments>
                 </configuration>
               </execution>
