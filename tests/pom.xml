@@ -18,6 +18,7 @@
     <mdep.analyze.skip>true</mdep.analyze.skip>
     <!-- Most servers of the tests run for seconds. They would gain little from the optimizing compiler, or from compiling early. -->
     <failsafe.java.options>-XX:TieredStopAtLevel=1 -XX:Tier3InvocationThreshold=400 -XX:Tier3MinInvocationThreshold=200 -XX:Tier3CompileThreshold=4000</failsafe.java.options>
+    <black-box.tags>any() | none()</black-box.tags> <!-- selects black-box tests, as test.tags selects the others -->
     <failsafe.timeout>3600</failsafe.timeout> <!-- timeout of the black-box tests in seconds; 0 for none -->
     <!-- The kill tests read the clock to kill at random times -->
     <forbidden.excluded>dev/quorate/tests/*/*KillIT*.class</forbidden.excluded>
@@ -70,14 +71,14 @@
           <execution>
             <id>side-by-side</id><phase>${black-box.phase}</phase><goals><goal>integration-test</goal></goals>
             <configuration>
-              <excludedGroups>alone</excludedGroups>
+              <groups>!alone &amp; (${black-box.tags})</groups>
               <forkCount>3</forkCount>
               <systemPropertyVariables><quorate.fork>$${surefire.forkNumber}</quorate.fork></systemPropertyVariables> <!-- for FreePort -->
             </configuration>
           </execution>
           <execution>
             <id>alone</id><phase>${black-box.phase}</phase><goals><goal>integration-test</goal><goal>verify</goal></goals> <!-- verify covers both executions -->
-            <configuration><groups>alone</groups></configuration>
+            <configuration><groups>alone &amp; (${black-box.tags})</groups></configuration>
           </execution>
         </executions>
       </plugin>

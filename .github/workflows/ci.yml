@@ -23,8 +23,9 @@ jobs:
           - full api
           - full tools
           - full rest
-          - packages
+          - archive
           - builds
+          - extended
     runs-on: ubuntu-24.04
     container:
       image: golang:1.26-bookworm # dev/install-etcd takes etcd 3.4 from Debian 12

@@ -31,12 +31,13 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Lets an application commit one {@link Fault} after another while it writes under a lock. After each, its store must
  * work again in the same process, have every acknowledged write, and show no two writers. A life of the application has
- * each fault once. For longer runs use {@code dev/test/careless}.
+ * each of its faults once. For longer runs use {@code dev/test/careless}.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("alone") // the garbage collector of a full heap fills the CPU
@@ -73,9 +74,22 @@ class CarelessIT {
                 .toList();
     }
 
+    /** A short run has all faults only on the default engine. */
     @ParameterizedTest
     @MethodSource("stores")
     void storeSurvivesItsApplication(Store store) throws IOException, InterruptedException {
+        boolean all = SECONDS > 0 || store == Store.H2;
+        live(store, all ? chosen(Fault.values(), "quorate.careless.fault") : List.of(Fault.COPY_AND_SECOND_START));
+    }
+
+    @ParameterizedTest
+    @Tag("extended")
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "H2")
+    void otherStoreSurvivesAllFaults(Store store) throws IOException, InterruptedException {
+        live(store, List.of(Fault.values()));
+    }
+
+    private void live(Store store, List<Fault> faults) throws IOException, InterruptedException {
         Random draws = new Random(TestSeed.VALUE * Store.values().length + store.ordinal());
         long end = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos() / stores().size();
         int lives = 0;
@@ -88,9 +102,10 @@ class CarelessIT {
                 assumeTrue(disk.isMounted(), "needs root or user namespaces, to mount a tmpfs");
                 Life life = new Life(store, folder, disk, new Random(draws.nextLong()));
                 if (server != null) {
-                    life.run(ServerCommand.url(server.port()));
+                    life.run(faults, ServerCommand.url(server.port()));
                 } else {
                     life.run(
+                            faults,
                             store == Store.POSTGRES
                                     ? TestPostgres.shared().createDatabase().url()
                                     : "");
@@ -121,9 +136,9 @@ class CarelessIT {
         }
 
         /** Runs it. The URL is that of the server or the database, if the store has one. */
-        void run(String sharedUrl) {
+        void run(List<Fault> kinds, String sharedUrl) {
             shared = sharedUrl;
-            List<Fault> faults = new ArrayList<>(chosen(Fault.values(), "quorate.careless.fault"));
+            List<Fault> faults = new ArrayList<>(kinds);
             faults.removeIf(fault -> fault == Fault.FULL_DISK && store == Store.REMOTE);
             Collections.shuffle(faults, random);
             String step = "the first start";

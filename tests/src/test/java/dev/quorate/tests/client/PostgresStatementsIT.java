@@ -22,9 +22,11 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What instances send to PostgreSQL. Each limit allows for the timers, so a slow machine only loosens it. */
+@Tag("extended")
 class PostgresStatementsIT {
     private static final int CALLS = 200;
 

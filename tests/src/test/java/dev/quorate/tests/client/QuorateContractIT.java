@@ -24,6 +24,7 @@ class QuorateContractIT {
     }
 
     @Nested
+    @Tag("extended")
     class RocksDb extends OnDisk {
         RocksDb() {
             super("rocksdb");
@@ -31,6 +32,7 @@ class QuorateContractIT {
     }
 
     @Nested
+    @Tag("extended")
     class Bbolt extends OnDisk {
         Bbolt() {
             super("bbolt");

@@ -41,12 +41,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A history with gaps, in the v2 API and after a move to Raft. Each start of the only instance causes a jump. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("extended")
 class SkippedRevisionsIT {
     private static final KeyRange ALL = KeyRange.prefix(Bytes.EMPTY);
 

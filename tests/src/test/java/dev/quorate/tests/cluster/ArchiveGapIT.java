@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The new leader c has the writes that the archive lacks only as a snapshot. */
+@Tag("extended")
 class ArchiveGapIT extends AutopilotInstances {
     private static final List<String> PEERS = List.of("a", "b");
 

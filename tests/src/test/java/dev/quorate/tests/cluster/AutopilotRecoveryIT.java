@@ -24,11 +24,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Forced recoveries and lost directories. Each reported remedy is followed. */
 @Timeout(300)
+@Tag("extended")
 class AutopilotRecoveryIT extends AutopilotInstances {
     private static final String FORCE = "force-new-cluster=true";
     private static final List<String> MAJORITY = List.of("b", "c");

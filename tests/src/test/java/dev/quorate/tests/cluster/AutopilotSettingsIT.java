@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Instances in one JVM whose settings are wrong, or change. */
 @Timeout(300)
+@Tag("extended")
 class AutopilotSettingsIT extends AutopilotInstances {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

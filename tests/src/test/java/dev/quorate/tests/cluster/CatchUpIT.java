@@ -11,12 +11,14 @@ import dev.quorate.tests.harness.Transports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A new member falls further behind than the leader's memory reaches, and still needs only its first snapshot. */
 @Timeout(600)
+@Tag("extended")
 class CatchUpIT {
     private static final String VALUE = "v".repeat(100_000);
 

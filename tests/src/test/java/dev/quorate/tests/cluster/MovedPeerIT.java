@@ -15,12 +15,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A seed returns without its data at a new address, as a pod does. A hosts file of the JDK stands for DNS. */
+@Tag("extended")
 class MovedPeerIT {
     private static final List<String> NAMES = List.of("a", "b", "c");
     private static final String SEEDS =

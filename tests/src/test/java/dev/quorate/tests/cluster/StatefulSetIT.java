@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -34,6 +35,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * pod gets a loopback address and a folder as its volume, and each port of the container a free one.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("extended")
 class StatefulSetIT {
     private static final Path MANIFEST = Path.of("../examples/kubernetes/quorate.yaml");
     private static final String NAMESPACE = "shop";

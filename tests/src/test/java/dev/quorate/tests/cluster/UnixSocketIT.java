@@ -13,11 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Cluster of three whose clients and members connect over Unix domain sockets, as in etcd's own tests. */
+@Tag("extended")
 class UnixSocketIT {
     private static final int SIZE = 3;
 

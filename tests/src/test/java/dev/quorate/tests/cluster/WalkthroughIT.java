@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * whose output depends on the member that etcdctl selects are left out.
  */
 @Tag("alone") // attaches a key to a lease of the shortest TTL, and an election would change the output
+@Tag("extended")
 class WalkthroughIT {
     /**
      * Steps whose output depends on the selected member or on time, or is complete only if members are asked in turn.

@@ -25,12 +25,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the lines of etcd's demo guide, and of scripts for etcd 3.4, that etcd 3.7 has lost. Needs no real etcd. */
 @Timeout(300)
+@Tag("extended")
 class DemoGuideIT {
     private static final String V2 = "ETCDCTL_API=2 etcdctl --timeout=1m --total-timeout=1m ";
 

@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The memory of {@code du} and {@code export} with a real etcd, whose pages have no limit in bytes. */
+@Tag("extended")
 class DuIT {
     @TempDir
     Path work;

@@ -10,12 +10,14 @@ import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code rollback} and {@code history --prefix} with a real etcd. */
 @Timeout(180)
+@Tag("extended")
 class RollbackIT {
     @TempDir
     Path work;

@@ -19,12 +19,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher of the command line in unusual surroundings, and the programs that its commands start. */
 @Timeout(120)
+@Tag("extended")
 class StartedProgramsIT {
     private static final EmbeddedMember MEMBER =
             EmbeddedMember.inMemory().listen("http://127.0.0.1:0").start();

@@ -15,11 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code v2-command-lines.txt} with etcdctl 3.4 and with ours, each against an etcd 3.4 of its own. */
+@Tag("extended")
 class V2CommandLineIT {
     @TempDir
     Path work;

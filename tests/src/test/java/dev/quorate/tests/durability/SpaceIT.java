@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A store that has filled its quota, its memory or its disk accepts writes again after a deletion. */
 @Timeout(180)
 @Tag("alone") // checks Raft terms, which an election on a busy machine would change
+@Tag("extended")
 class SpaceIT {
     private static final int MIB = 1 << 20;
     private static final int VALUE_BYTES = 200_000;

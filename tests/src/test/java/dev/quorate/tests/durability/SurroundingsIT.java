@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("alone") // its clients fill the CPU, and each round needs a minimum number of responses
+@Tag("extended")
 class SurroundingsIT {
     private static final List<String> TRANSPORTS = List.of("http", "grpc");
 

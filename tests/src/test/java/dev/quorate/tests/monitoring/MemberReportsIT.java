@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Log lines and statistics of one member with TLS on a client port and on its peer port. */
 @Timeout(120)
+@Tag("extended")
 class MemberReportsIT {
     private static final int PLAIN_PORT = Ports.next();
     private static final int TLS_PORT = Ports.next();

@@ -16,10 +16,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Log lines of slow requests have the fields and the values of etcd. Every request is slow for this test. */
+@Tag("extended")
 class SlowRequestsIT {
     private static final List<String> FLAGS =
             List.of("--warning-apply-duration=1ns", "--warning-unary-request-duration=1ns");

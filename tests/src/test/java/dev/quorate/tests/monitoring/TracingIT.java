@@ -58,12 +58,14 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tracing flags of the server process. Each call names a parent in a trace of its own, which has a number. */
+@Tag("extended")
 class TracingIT {
     private static final String PARENT = "00f067aa0ba902b7";
     private static final String PUT = "etcdserverpb.KV/Put";

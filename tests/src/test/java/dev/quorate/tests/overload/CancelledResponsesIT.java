@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that cancel a request while they receive the response, for example because of an expired deadline. */
 @Tag("alone") // expects an empty server log, so a warning about a slow disk would fail it
+@Tag("extended")
 class CancelledResponsesIT {
     private static final int READS = 200;
     private static final MethodDescriptor<RangeRequest, RangeResponse> RANGE =

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @EnabledOnOs(OS.LINUX)
 @Tag("alone") // the server must free a descriptor within the dial timeout of etcdctl
+@Tag("extended")
 class FewDescriptorsIT {
     private static final int DESCRIPTORS = 256;
 

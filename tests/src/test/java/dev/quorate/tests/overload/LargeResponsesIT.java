@@ -55,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Responses that are larger than the heap of the member or proxy. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("alone") // its small heaps and large responses fill the CPU
+@Tag("extended")
 class LargeResponsesIT {
     private static final int HEAP_MIB = Integer.getInteger("quorate.heap", 80);
     private static final int KEYS = Integer.getInteger("quorate.keys", 90);

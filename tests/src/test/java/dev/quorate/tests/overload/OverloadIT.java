@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Short form of {@code dev/test/overload}, which sets the properties for longer runs. */
 @EnabledOnOs(OS.LINUX) // measures the resident memory
 @Tag("alone") // fills the CPU
+@Tag("extended")
 class OverloadIT {
     @TempDir
     Path work;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Overloads a gRPC proxy with {@code -Xmx256m}. */
 @EnabledOnOs(OS.LINUX) // measures the resident memory
 @Tag("alone") // fills the CPU
+@Tag("extended")
 class ProxyOverloadIT {
     private static final String PREFIX = "watched/";
     private static final int VALUE_BYTES = 1_400_000;

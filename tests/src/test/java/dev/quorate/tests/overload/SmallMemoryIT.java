@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Server in a small container, simulated by a control group with a memory limit. */
 @EnabledOnOs(OS.LINUX)
 @Tag("alone") // fills the CPU, and its server runs close to a memory limit
+@Tag("extended")
 class SmallMemoryIT {
     private static final long LIMIT_BYTES = 192L << 20;
     private static final int PUTS = 30_000;

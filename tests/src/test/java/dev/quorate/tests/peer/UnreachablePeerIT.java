@@ -8,10 +8,12 @@ import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The log names the cause if a peer has never answered. */
+@Tag("extended")
 class UnreachablePeerIT {
     private static final String WARNING = "cannot connect to remote peer";
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup and its restore on a file system that has no hard links and reports no size. */
 @EnabledOnOs(OS.LINUX)
+@Tag("extended")
 class LimitedFileSystemIT {
     /** Links fail with EPERM, and a volume has a block size but no blocks. It needs no headers. */
     private static final String STAND_IN = """

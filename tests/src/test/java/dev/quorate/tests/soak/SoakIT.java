@@ -25,13 +25,25 @@ class SoakIT {
     @Test
     void keepsItsGuaranteesUnderOverlappingFaults(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path work)
             throws IOException, InterruptedException {
+        soakOnRaft(60, work);
+    }
+
+    /** The later storms draw further tasks of the operator. */
+    @Test
+    @Tag("extended")
+    void keepsItsGuaranteesThroughMoreStorms(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path work)
+            throws IOException, InterruptedException {
+        soakOnRaft(120, work);
+    }
+
+    private static void soakOnRaft(int seconds, Path work) throws IOException, InterruptedException {
         TestPrograms.etcdProgramOrSkip("etcdctl");
         S3Server.toolOrSkip("weed");
         TestPrograms.skipWithout("go");
         try (Network probe = Network.cuttableIfPermitted(1)) {
             probe.skipUnlessCuttable();
         }
-        requireNoViolation(SETTINGS, 120, work);
+        requireNoViolation(SETTINGS, seconds, work);
     }
 
     @Test

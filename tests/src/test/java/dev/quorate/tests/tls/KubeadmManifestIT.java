@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -31,6 +32,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** Runs the command and the probes of the pod that kubeadm creates for etcd. */
 @EnabledOnOs(OS.LINUX)
+@Tag("extended")
 class KubeadmManifestIT {
     private static final String NODE = "127.0.0.2";
     private static final int TIMEOUT_MILLIS = 15_000;

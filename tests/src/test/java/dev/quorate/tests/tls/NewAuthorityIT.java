@@ -40,6 +40,7 @@ import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The steps of "CA rotation" in {@code docs/operators/tls.md}. */
 @Timeout(300)
+@Tag("extended")
 class NewAuthorityIT {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -16,12 +16,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the commands of {@code ETCDCTL_API=2 etcdctl} 3.4 against real etcd 3.4 and Quorate, and compares the output.
  */
+@Tag("extended")
 class OldEtcdctlIT {
     private static final List<String> COMMANDS = List.of(
             "ls",

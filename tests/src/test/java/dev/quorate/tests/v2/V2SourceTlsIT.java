@@ -22,12 +22,14 @@ import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Discovery and the live copy reach a v2 server over TLS, under the same rules as other connections. */
 @Timeout(180)
+@Tag("extended")
 class V2SourceTlsIT {
     private static final String REFUSAL = "x509: certificate is not valid for any names";
 

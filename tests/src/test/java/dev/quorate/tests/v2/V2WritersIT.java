@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients of the v2 API write to all members of a cluster at once. A member without a majority still serves reads. */
+@Tag("extended")
 class V2WritersIT {
     private static final int CLIENTS = 12;
     private static final int WRITES = 20;
