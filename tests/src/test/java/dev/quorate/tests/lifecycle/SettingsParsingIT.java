@@ -14,21 +14,36 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Settings have the same meaning as in real etcd. Both servers log their settings at the start and then exit, because
- * their name is missing from the initial cluster.
+ * their name is missing from the initial cluster. Most cases share one {@link ServerJvm}.
  */
 class SettingsParsingIT {
     private static final Pattern FIELD =
             Pattern.compile("\"([a-z0-9-]+)\":(\"(?:[^\"\\\\]|\\\\.)*\"|\\[[^\\]]*\\]|[^,}\\]]+)");
     private static final List<String> PROGRAM_FIELDS = List.of("ts", "caller", "max-cpu-available");
 
+    private static ServerJvm jvm;
+
     @TempDir
     Path work;
+
+    @BeforeAll
+    static void createJvm(@TempDir Path folder) {
+        jvm = new ServerJvm(folder);
+    }
+
+    @AfterAll
+    static void closeJvm() {
+        jvm.close();
+    }
 
     @ParameterizedTest
     @ValueSource(
@@ -64,13 +79,21 @@ class SettingsParsingIT {
                 "--feature-gates=LeaseCheckpointPersist=true",
                 "--auto-compaction-retention=1.5h",
                 "--auto-compaction-retention=100 --auto-compaction-mode=revision",
-                "--name=\u00e4",
                 "--force --name=x",
                 "--force x",
                 "ETCD_VERSION=v3.7.1",
-                "ETCD_PRE_VOTE=0",
             })
     void parsesFlagsLikeEtcd(String words) throws IOException, InterruptedException {
+        assertSameFlags(words, jvm::run);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--name=\u00e4", "ETCD_PRE_VOTE=0"})
+    void processParsesFlagsLikeEtcd(String words) throws IOException, InterruptedException {
+        assertSameFlags(words, ServerRunner.processOf(TestPrograms.quorate()));
+    }
+
+    private static void assertSameFlags(String words, ServerRunner server) throws IOException, InterruptedException {
         List<String> given = List.of(words.split(" "));
         Map<String, String> variables = words.startsWith("ETCD_")
                 ? Map.of(words.substring(0, words.indexOf('=')), words.substring(words.indexOf('=') + 1))
@@ -81,7 +104,7 @@ class SettingsParsingIT {
                 flags.add("--" + setting[0] + "=" + setting[1]);
             }
         }
-        assertSameSettings(flags, Map.copyOf(variables));
+        assertSameSettings(server, flags, Map.copyOf(variables));
     }
 
     @ParameterizedTest
@@ -103,7 +126,6 @@ class SettingsParsingIT {
                 "grpc-keepalive-timeout: 5s",
                 "name: a\nname: b",
                 "NAME: a",
-                "name: 007",
                 "name: yes",
                 "name: 2001-01-02",
                 "name: 1:20",
@@ -123,6 +145,15 @@ class SettingsParsingIT {
                 "a: b: c",
             })
     void parsesConfigFilesLikeEtcd(String lines) throws IOException, InterruptedException {
+        assertSameConfigFile(lines, jvm::run);
+    }
+
+    @Test
+    void processParsesConfigFileLikeEtcd() throws IOException, InterruptedException {
+        assertSameConfigFile("name: 007", ServerRunner.processOf(TestPrograms.quorate()));
+    }
+
+    private void assertSameConfigFile(String lines, ServerRunner server) throws IOException, InterruptedException {
         StringBuilder text = new StringBuilder(lines).append('\n');
         for (String[] setting : defaultSettings()) {
             if (!lines.contains(setting[0] + ":")) {
@@ -130,7 +161,7 @@ class SettingsParsingIT {
             }
         }
         Path file = Files.writeString(work.resolve("etcd.yml"), text);
-        assertSameSettings(List.of("--config-file=" + file), Map.of());
+        assertSameSettings(server, List.of("--config-file=" + file), Map.of());
     }
 
     private static List<String[]> defaultSettings() {
@@ -141,10 +172,11 @@ class SettingsParsingIT {
                 new String[] {"initial-cluster", "nobody=http://localhost:1"});
     }
 
-    private static void assertSameSettings(List<String> flags, Map<String, String> variables)
+    private static void assertSameSettings(ServerRunner server, List<String> flags, Map<String, String> variables)
             throws IOException, InterruptedException {
-        Map<String, String> realEtcd = startLine(TestPrograms.etcdProgramOrSkip("etcd"), flags, variables);
-        Map<String, String> quorate = startLine(TestPrograms.quorate(), flags, variables);
+        ServerRunner etcd = ServerRunner.processOf(TestPrograms.etcdProgramOrSkip("etcd"));
+        Map<String, String> realEtcd = startLine(etcd.run(flags, variables));
+        Map<String, String> quorate = startLine(server.run(flags, variables));
         if (!quorate.isEmpty()) {
             realEtcd.keySet().retainAll(quorate.keySet());
             quorate.keySet().retainAll(realEtcd.keySet());
@@ -156,11 +188,7 @@ class SettingsParsingIT {
      * Returns the settings in the start line, without the fields that identify the program. Returns no fields if the
      * settings were rejected.
      */
-    private static Map<String, String> startLine(Path program, List<String> flags, Map<String, String> variables)
-            throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(program.toString()));
-        command.addAll(flags);
-        Program ended = Program.run(command, variables);
+    private static Map<String, String> startLine(Program ended) {
         assertThat(ended.exitCode()).as(ended.err()).isBetween(1, 2);
         Map<String, String> fields = new TreeMap<>();
         ended.err()
