@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,8 +33,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Kills the server at random moments while sixteen clients use it, restarts it, and checks its data against every
- * response that the clients received ({@link RecoveryCheck}). In some rounds the server is also killed while it starts.
- * For longer runs use {@code dev/test/crash --storage h2 --rounds 200}.
+ * response that the clients received ({@link RecoveryCheck}). In some rounds the server is also killed during its
+ * recovery, at a {@link RecoveryPhase}. For longer runs use {@code dev/test/crash --storage h2 --rounds 200}.
  */
 class KillIT {
     private static final int CLIENTS = 16;
@@ -42,7 +43,10 @@ class KillIT {
     /** Milliseconds after which the server is killed even if fewer revisions were written. */
     private static final Duration LOAD_MAX = Duration.ofSeconds(20);
 
-    private static final int START_MILLIS_MAX = 900;
+    /** Limits the rounds that are added while every kill has come too late for the recovery. */
+    private static final int EXTRA_ROUNDS_MAX = 20;
+
+    private static final int KILL_DELAY_MICROS_MAX = 10_000;
 
     /** Causes log snapshots, purged files and several log segments within a few rounds. */
     private static final List<String> FLAGS =
@@ -58,7 +62,7 @@ class KillIT {
 
     /** Returns the names of the stores: one for each layout of each engine. */
     static Stream<String> stores() {
-        return Stream.of(System.getProperty("quorate.crash.storage", "rocksdb,h2")
+        return Stream.of(System.getProperty("quorate.crash.storage", "rocksdb,h2,bbolt")
                         .split(","))
                 .flatMap(engine -> Stream.of(StoreFolders.latest(engine), engine))
                 .distinct();
@@ -73,28 +77,34 @@ class KillIT {
             Files.createDirectories(StoreFolders.store(work.resolve("data/member"), store));
         }
         long seed = TestSeed.VALUE;
-        int rounds = Integer.getInteger("quorate.crash.rounds", Extent.choose(earlierLayout ? 2 : 4, 10));
+        int rounds = Integer.getInteger("quorate.crash.rounds", Extent.choose(earlierLayout ? 2 : 3, 10));
         Random random = new Random(seed);
         List<String> flags = new ArrayList<>(FLAGS);
         flags.add("--storage=" + storage);
         long checkedResponses = 0;
         long requestsWithoutResponse = 0;
+        int recoveryKills = 0;
         int round = 0;
         try {
-            for (; round <= rounds; round++) {
-                if (random.nextInt(6) == 0 || round == 2) {
-                    ServerProcess starting =
-                            ServerCommand.quorate(work).flags(flags).spawn();
-                    Conditions.pause(Duration.ofMillis(1 + random.nextInt(START_MILLIS_MAX)));
-                    starting.kill();
+            for (boolean last = false; !last; round++) {
+                RecoveryPhase[] phases = RecoveryPhase.values();
+                boolean required = round > 0 && (round <= phases.length || recoveryKills == 0);
+                if (required || random.nextInt(6) == 0) {
+                    RecoveryPhase phase =
+                            phases[required ? (round - 1) % phases.length : random.nextInt(phases.length)];
+                    boolean beforeReady = killDuringStartup(store, flags, phase, random);
+                    if (beforeReady && round > 0) { // the first startup has nothing to recover
+                        recoveryKills++;
+                    }
                 }
+                last = round >= (recoveryKills > 0 ? rounds : rounds + EXTRA_ROUNDS_MAX);
                 ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, flags);
                 ManagedChannel channel = Rpc.channel(server.endpoint());
                 try {
                     checkedResponses += new RecoveryCheck(channel, history, leases, random).check(recorded, known);
                     requestsWithoutResponse +=
                             recorded.stream().filter(one -> !one.hasResponse()).count();
-                    if (round < rounds) {
+                    if (!last) {
                         load(server, "r" + round, random);
                     }
                 } finally {
@@ -109,16 +119,39 @@ class KillIT {
                     e);
         }
         assertThat(DataDir.storedEngines(work.resolve("data"))).containsExactly(store);
+        assertThat(recoveryKills).as("number of kills during recovery").isPositive();
         assertThat(checkedResponses).as("number of checked responses").isGreaterThan(rounds * 20L);
         System.out.printf(
-                "%s, seed %d: %d kills, %d responses checked, %d requests without a response, revision %d, compacted %d%n",
+                "%s, seed %d: %d kills under load, %d during recovery, %d responses checked,"
+                        + " %d requests without a response, revision %d, compacted %d%n",
                 store,
                 seed,
-                rounds,
+                round - 1,
+                recoveryKills,
                 checkedResponses,
                 requestsWithoutResponse,
                 history.revision(),
                 history.compactRevision());
+    }
+
+    /** Starts the server, kills it just after the phase has begun, and returns whether it was not yet ready. */
+    private boolean killDuringStartup(String store, List<String> flags, RecoveryPhase phase, Random random)
+            throws IOException {
+        Path files = StoreFolders.store(work.toRealPath().resolve("data/member"), store);
+        ServerProcess server = ServerCommand.quorate(work)
+                .flags(flags)
+                .flags("--log-level=debug")
+                .spawn();
+        try {
+            Conditions.await("the phase " + phase, () -> !server.handle().isAlive() || phase.hasBegun(server, files));
+            Conditions.pause(Duration.of(random.nextInt(KILL_DELAY_MICROS_MAX), ChronoUnit.MICROS));
+            assertThat(server.handle().isAlive())
+                    .as("server is alive, log: %s", server.log())
+                    .isTrue();
+        } finally {
+            server.kill();
+        }
+        return server.log().stream().noneMatch(line -> line.contains(ServerProcess.READY));
     }
 
     /** Runs a single client before the concurrent ones start. */

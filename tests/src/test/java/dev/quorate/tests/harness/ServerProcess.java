@@ -11,6 +11,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Process of a server or a proxy, real etcd or Quorate. {@link ServerCommand} starts it. */
 public final class ServerProcess implements AutoCloseable {
+    /** Log message of a server that has finished its startup. */
+    public static final String READY = "ready to serve client requests";
+
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(20);
 
@@ -70,7 +73,7 @@ public final class ServerProcess implements AutoCloseable {
      * @throws InterruptedException if the caller is interrupted
      */
     public void awaitReady() throws IOException, InterruptedException {
-        awaitLine("ready to serve client requests");
+        awaitLine(READY);
     }
 
     /**
