@@ -84,6 +84,11 @@ class ReleasedProgramsTest {
     }
 
     @Test
+    void runsAProgramThatPlansALiveCopy() throws IOException, InterruptedException {
+        assertThat(run("f3462bc8", "OpenCopy")).containsExactly("rejected", "1 [checking]");
+    }
+
+    @Test
     void compilesTheirSources() {
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler()
@@ -104,7 +109,8 @@ class ReleasedProgramsTest {
                         PROGRAMS.resolve("Expiring.java").toString(),
                         PROGRAMS.resolve("Reopened.java").toString(),
                         PROGRAMS.resolve("Receipts.java").toString(),
-                        PROGRAMS.resolve("LastCopy.java").toString());
+                        PROGRAMS.resolve("LastCopy.java").toString(),
+                        PROGRAMS.resolve("OpenCopy.java").toString());
         assertThat(status).as(messages.toString(StandardCharsets.UTF_8)).isZero();
     }
 
