@@ -2,8 +2,11 @@
 package dev.quorate.tests.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.server.boot.BootException;
 import dev.quorate.server.datadir.StoreFolders;
+import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.StoreConversion;
 import dev.quorate.tests.harness.Extent;
 import dev.quorate.tests.harness.FileTrees;
@@ -15,6 +18,7 @@ import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -34,6 +38,14 @@ class DataDirIT {
         return work.resolve("data");
     }
 
+    private EmbeddedMember embed(Map<String, String> settings) {
+        return EmbeddedMember.on(data()).settings(settings).start(Duration.ofMinutes(2));
+    }
+
+    private static void assertKept(EmbeddedMember member, String key) {
+        assertThat(member.client().get(key).orElseThrow().text()).isEqualTo("kept");
+    }
+
     private Program tryToStart(String... flags) throws IOException, InterruptedException {
         return Program.run(
                 ServerCommand.quorate(work).flags("--name=other").flags(flags).words());
@@ -42,12 +54,11 @@ class DataDirIT {
     @Test
     void etcdDumpLogsReadsLogOfRunningServer() throws IOException, InterruptedException {
         String tool = TestPrograms.etcdProgramOrSkip("etcd-dump-logs").toString();
-        try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, List.of())) {
+        try (EmbeddedMember member = embed(Map.of("storage", "bbolt"))) {
             for (int i = 0; i < 5; i++) {
-                assertThat(server.etcdctl("put", "key" + i, "value" + i).exitCode())
-                        .isZero();
+                member.client().put("key" + i, "value" + i);
             }
-            server.etcdctl("del", "key1");
+            member.client().delete("key1");
             Program dumped = Program.run(List.of(tool, data().toString()));
             assertThat(dumped.exitCode()).as(dumped.err()).isZero();
             assertThat(dumped.out()).contains("ConfChangeAddNode", "cluster_member_attr_set", "cluster_version_set");
@@ -55,8 +66,7 @@ class DataDirIT {
                 assertThat(dumped.out()).contains("put:<key:\"key" + i + "\" value:\"value" + i + "\"");
             }
             assertThat(dumped.out()).contains("delete_range:<key:\"key1\"");
-            assertThat(server.etcdctl("get", "key2", "--print-value-only").out())
-                    .isEqualTo("value2\n");
+            assertThat(member.client().get("key2").orElseThrow().text()).isEqualTo("value2");
         }
     }
 
@@ -95,11 +105,11 @@ class DataDirIT {
         }
         Map<String, String> before = FileTrees.content(data());
         for (String storage : List.of("rocksdb", "h2", "memory")) {
-            Program refused = tryToStart("--storage=" + storage);
-            assertThat(refused.exitCode()).isEqualTo(1);
-            assertThat(refused.err()).contains("\"level\":\"error\"", "data dir " + data());
-            assertThat(refused.err())
-                    .contains(storage.equals("memory") ? "holds a member" : "start once without the setting storage");
+            assertThatThrownBy(() -> embed(Map.of("storage", storage)).close())
+                    .isInstanceOf(BootException.class)
+                    .hasMessageContainingAll(
+                            "data dir " + data(),
+                            storage.equals("memory") ? "holds a member" : "start once without the setting storage");
             assertThat(FileTrees.content(data())).as("after " + storage).isEqualTo(before);
         }
         try (ServerProcess real = ServerProcess.start(etcd, work, List.of())) {
@@ -230,12 +240,14 @@ class DataDirIT {
             real.etcdctl("put", "theirs", "kept");
             real.stop();
         }
-        for (List<String> flags : List.of(List.<String>of(), List.of("--storage=h2"), List.<String>of())) {
-            try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, flags)) {
-                assertThat(server.etcdctl("get", "theirs", "--print-value-only").out())
-                        .isEqualTo("kept\n");
-                server.stop();
+        for (Map<String, String> settings : List.of(Map.<String, String>of(), Map.of("storage", "h2"))) {
+            try (EmbeddedMember member = embed(settings)) {
+                assertKept(member, "theirs");
             }
+        }
+        try (ServerProcess server = ServerCommand.quorate(work).start()) { // this launcher defaults to bbolt
+            assertThat(server.etcdctl("get", "theirs", "--print-value-only").out())
+                    .isEqualTo("kept\n");
         }
         assertThat(data().resolve("member/store-h2")).isNotEmptyDirectory(); // the default has not converted it again
         assertThat(data().resolve("member/snap/db")).doesNotExist();
@@ -248,39 +260,37 @@ class DataDirIT {
             real.stop();
         }
         StoreConversion.run(data(), "h2", bytes -> {});
-        try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, List.of("--storage=rocksdb"))) {
-            assertThat(server.etcdctl("get", "theirs", "--print-value-only").out())
-                    .isEqualTo("kept\n");
+        try (EmbeddedMember member = embed(Map.of("storage", "rocksdb"))) {
+            assertKept(member, "theirs");
         }
     }
 
     @Test
     void rejectsMemoryOnDataDirButConvertsToDurableEngine() throws IOException, InterruptedException {
-        try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, List.of("--storage=rocksdb"))) {
-            assertThat(server.stop()).isEqualTo(128 + 15);
-        }
+        embed(Map.of("storage", "rocksdb")).close();
         Map<String, String> before = FileTrees.content(data());
         Program memory = tryToStart("--storage=memory");
         assertThat(memory.exitCode()).isEqualTo(1);
-        assertThat(memory.err()).contains("holds a member, which storage memory would not read");
+        assertThat(memory.err()).contains("\"level\":\"error\"", "holds a member, which storage memory would not read");
         assertThat(FileTrees.content(data())).isEqualTo(before);
-        try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, List.of("--storage=h2"))) {
-            assertThat(server.stop()).isEqualTo(128 + 15);
-        }
+        embed(Map.of("storage", "h2")).close();
         assertThat(data().resolve("member/store-h2")).isNotEmptyDirectory();
         assertThat(data().resolve("member/store-rocksdb2")).doesNotExist();
     }
 
     @Test
-    void ignoresInitialClusterFlagsAfterFirstStart() throws IOException, InterruptedException {
-        try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, List.of())) {
-            assertThat(server.etcdctl("put", "before", "kept").exitCode()).isZero();
-            server.stop();
+    void ignoresInitialClusterFlagsAfterFirstStart() {
+        try (EmbeddedMember member = embed(Map.of())) {
+            member.client().put("before", "kept");
         }
-        List<String> joining = List.of("--initial-cluster-state=existing", "--initial-cluster=x=http://127.0.0.1:1");
-        try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, joining)) {
-            assertThat(server.etcdctl("get", "before", "--print-value-only").out())
-                    .isEqualTo("kept\n");
+        try (EmbeddedMember member = embed(Map.of(
+                "initial-cluster-state",
+                "existing",
+                "initial-cluster",
+                "x=http://127.0.0.1:1",
+                "listen-peer-urls",
+                ServerCommand.url(Ports.next())))) {
+            assertKept(member, "before");
         }
     }
 

@@ -11,10 +11,11 @@ import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.model.LeaseTimeToLiveResponse;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.timeline.io.TimelineFile;
 import dev.quorate.tests.harness.ClusterProcess;
+import dev.quorate.tests.harness.CommandLines;
 import dev.quorate.tests.harness.FileTrees;
-import dev.quorate.tests.harness.Member;
 import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
@@ -37,6 +38,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -45,11 +48,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens data directories, snapshots, backups and other files of earlier versions ({@code datadirs/README.md}). */
+/**
+ * Opens data directories, snapshots, backups and other files of earlier versions ({@code datadirs/README.md}). Members
+ * run in this JVM, unless a test needs the server log, a kill, or a working directory for socket files.
+ */
 class OldDataDirIT {
     private static final String DATA_DIRS = "/dev/quorate/tests/datadirs/";
-    private static final String CTL =
-            TestPrograms.quorate().resolveSibling("../bin/quoratectl").toString();
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final String SEED = "m1=http://m1.invalid:2380";
+    private static final String TIMEOUT = "--command-timeout=30s";
     private static final String ROOT = "--user=root:tulip";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -58,28 +65,44 @@ class OldDataDirIT {
     @ParameterizedTest
     @CsvSource({"h2,2688398006", "rocksdb,473958189"})
     void singleMemberGrowsToThree(String storage, String hash) throws IOException, InterruptedException {
-        TestPrograms.etcdProgramOrSkip("etcdctl");
-        unpack(
-                "group-of-one-" + storage + ".tar.gz",
-                storage,
-                work.resolve("infra0").resolve("data"));
-        try (ClusterProcess cluster =
-                ClusterProcess.onLoopback(work, List.of(TestPrograms.quorate()), "--storage=" + storage)) {
-            Member old = cluster.member(0);
-            assertThat(run(old, "endpoint", "hashkv", "--rev=254", "-w", "json"))
+        unpack("group-of-one-" + storage + ".tar.gz", storage, work.resolve("infra0"));
+        List<String> peers =
+                Stream.generate(() -> ServerCommand.url(Ports.next())).limit(3).toList();
+        try (EmbeddedMember old = peer(0, peers).storage(storage).start(LIMIT)) {
+            assertThat(etcdctl(old, "endpoint", "hashkv", "--rev=254", "-w", "json"))
                     .contains("\"hash\":" + hash + ",", "\"compact_revision\":130");
-            assertThat(run(old, "get", "k4", "--print-value-only")).isEqualTo("v244\n");
-            assertThat(run(old, "lease", "list")).contains("found 1 leases");
+            assertThat(etcdctl(old, "get", "k4", "--print-value-only")).isEqualTo("v244\n");
+            assertThat(etcdctl(old, "lease", "list")).contains("found 1 leases");
 
-            run(old, "member", "update", cluster.id(old), "--peer-urls=" + old.peerUrl());
-            cluster.join("infra1", TestPrograms.quorate()).process().awaitReady();
-            cluster.join("infra2", TestPrograms.quorate()).process().awaitReady();
-
-            ClusterProcess.retryUntilSuccess(() -> cluster.etcdctl("put", "more", "1"));
-            assertThat(cluster.hashes())
-                    .hasSize(3)
-                    .containsOnly(cluster.hashes().get(0));
+            long id = old.maintenance().status().join().header().memberId();
+            etcdctl(old, "member", "update", Long.toHexString(id), "--peer-urls=" + peers.get(0));
+            try (EmbeddedMember second = join(old, 1, peers, storage);
+                    EmbeddedMember third = join(old, 2, peers, storage)) {
+                ClusterProcess.retryUntilSuccess(() -> Program.etcdctl(url(old), "put", "more", "1"));
+                assertThat(List.of(hashOf(second), hashOf(third))).containsOnly(hashOf(old));
+            }
         }
+    }
+
+    /** Returns a member whose initial cluster ends with itself. */
+    private EmbeddedMember.Builder peer(int index, List<String> peers) {
+        return on(work.resolve("infra" + index))
+                .name("infra" + index)
+                .initialCluster(IntStream.rangeClosed(0, index)
+                        .mapToObj(i -> "infra" + i + "=" + peers.get(i))
+                        .collect(Collectors.joining(",")));
+    }
+
+    private EmbeddedMember join(EmbeddedMember old, int index, List<String> peers, String storage)
+            throws IOException, InterruptedException {
+        ClusterProcess.retryUntilSuccess(
+                () -> Program.etcdctl(url(old), "member", "add", "infra" + index, "--peer-urls=" + peers.get(index)));
+        return peer(index, peers).storage(storage).joinExisting().start(LIMIT);
+    }
+
+    private static int hashOf(EmbeddedMember member) {
+        assertThat(member.client().get("more")).isPresent(); // a linearizable read lets the member catch up
+        return member.maintenance().hashKv(0).join().hash();
     }
 
     @ParameterizedTest
@@ -95,7 +118,7 @@ class OldDataDirIT {
     @ValueSource(strings = {"h2", "rocksdb", "bbolt"})
     void loadsASavedIndexAndTheRevisionsAfterIt(String storage) throws IOException, InterruptedException {
         unpack("saved-index-" + storage + ".tar.gz", storage, work.resolve("data"));
-        try (ServerProcess server = start()) {
+        try (ServerProcess server = ServerCommand.quorate(work).start()) {
             assertThat(server.log()).anyMatch(line -> line.contains("loaded saved key index"));
             assertThat(etcdctl(server, ROOT, "endpoint", "hashkv", "-w", "json"))
                     .contains("\"hash\":4207085161,", "\"compact_revision\":20,", "\"revision\":63,");
@@ -113,7 +136,7 @@ class OldDataDirIT {
     void opensADirectoryOfTheAutopilot() throws IOException, InterruptedException {
         unpack("autopilot-8d32645e.tar.gz", "autopilot", work.resolve("data"));
         for (int start = 0; start < 2; start++) {
-            try (ServerProcess server = onlySeed().start()) {
+            try (EmbeddedMember server = onlySeed(work.resolve("data"), Map.of())) {
                 assertThat(etcdctl(server, "endpoint", "hashkv", "-w", "json"))
                         .contains("\"cluster_id\":4547836556260446560,", "\"member_id\":5729486044843231414,")
                         .contains("\"hash\":3152700211,", "\"revision\":7,");
@@ -122,11 +145,14 @@ class OldDataDirIT {
         }
     }
 
-    private ServerCommand onlySeed() {
-        return ServerCommand.quorate(work)
-                .cluster("m1=http://m1.invalid:2380")
-                .flags("--autopilot", "--name=m1", "--initial-cluster-token=fixture")
-                .flags("--initial-advertise-peer-urls=http://m1.invalid:2380");
+    private static EmbeddedMember onlySeed(Path data, Map<String, String> settings) {
+        return on(data).name("m1")
+                .initialCluster(SEED)
+                .initialClusterToken("fixture")
+                .listenPeerUrls(List.of(ServerCommand.url(Ports.next())))
+                .settings(Map.of("autopilot", "true"))
+                .settings(settings)
+                .start(LIMIT);
     }
 
     /** Only the fork in the record of m1 shows that the learner m4 has the data of an ancestor, and may join. */
@@ -169,11 +195,13 @@ class OldDataDirIT {
     void bootstrapsFromTheLatestFileOfABackupDirectory() throws IOException, InterruptedException {
         Path backups = work.resolve("unpacked");
         unpack("backups-a62ea136.tar.gz", "backups", backups);
-        try (ServerProcess server = onlySeed()
-                .flags("--backup-dir=" + backups, "--initial-snapshot=" + backups)
-                .start()) {
+        try (EmbeddedMember server = onlySeed(work.resolve("data"), restoringFrom(backups))) {
             assertThat(etcdctl(server, "get", "", "--prefix")).isEqualTo("k2\nv2\nk3\nv3\nlast\n3\n");
         }
+    }
+
+    private static Map<String, String> restoringFrom(Path backups) {
+        return Map.of("backup-dir", backups.toString(), "initial-snapshot", backups.toString());
     }
 
     @Test
@@ -201,29 +229,30 @@ class OldDataDirIT {
         String earlier = work.resolve("earlier.db").toString();
         String latest = work.resolve("latest.db").toString();
         for (List<String> target : List.of(List.of(earlier, "--time=2026-12-31T09:11:59Z"), List.of(latest))) {
-            Program fetch = Program.run(
-                    Stream.of(List.of(CTL, "backup", "fetch"), location, target)
+            Program fetch = CommandLines.runInRealTime(
+                    Stream.of(List.of("quoratectl", "backup", "fetch"), location, target)
                             .flatMap(List::stream)
                             .toList(),
-                    variables);
+                    variables,
+                    "");
             assertThat(fetch.exitCode()).as(fetch.err()).isZero();
         }
-        try (ServerProcess server = startFrom(earlier)) {
+        try (EmbeddedMember server = startFrom(earlier)) {
             assertThat(etcdctl(server, "get", "", "--prefix")).isEqualTo("k1\nfirst\nk2\nearly\nleased\nyes\n");
             assertThat(etcdctl(server, "user", "list")).isEmpty();
         }
-        try (ServerProcess server = startFrom(latest)) {
+        try (EmbeddedMember server = startFrom(latest)) {
             assertHasLatestArchivedState(server);
         }
     }
 
-    private ServerProcess startFrom(String snapshot) throws IOException, InterruptedException {
+    private static EmbeddedMember startFrom(String snapshot) {
         Path data = Path.of(snapshot + ".etcd");
-        ctl(List.of("snapshot", "restore", snapshot, "--data-dir=" + data));
-        return ServerCommand.quorate(work).dataDir(data).start();
+        offline("snapshot", "restore", snapshot, "--data-dir=" + data);
+        return on(data).start(LIMIT);
     }
 
-    private static void assertHasLatestArchivedState(ServerProcess server) throws IOException, InterruptedException {
+    private static void assertHasLatestArchivedState(EmbeddedMember server) throws IOException, InterruptedException {
         assertThat(etcdctl(server, "get", "", "--prefix")).isEqualTo("k2\nlate\nk3\nnew\nleased\nyes\n");
         assertThat(etcdctl(server, "endpoint", "hashkv", "-w", "json"))
                 .contains("\"hash\":1992693028,", "\"revision\":7,");
@@ -237,15 +266,13 @@ class OldDataDirIT {
     void continuesTheHistoryOfItsBackups() throws IOException, InterruptedException {
         Path files = unpackArchive();
         String backups = files.resolve("directory").toString();
-        try (ServerProcess server = onlySeed()
-                .dataDir(files.resolve("data"))
-                .flags("--backup-dir=" + backups, "--backup-log-interval=1s")
-                .start()) {
+        try (EmbeddedMember server =
+                onlySeed(files.resolve("data"), Map.of("backup-dir", backups, "backup-log-interval", "1s"))) {
             assertHasLatestArchivedState(server);
             etcdctl(server, "put", "k4", "upgraded");
             String list = Conditions.retry(
                     "the archiving of the new write",
-                    () -> ctl(List.of("backup", "list", backups, "-w", "json")),
+                    () -> offline("backup", "list", backups, "-w", "json"),
                     json -> json.contains("\"lastRevision\":8,"));
             assertThat(list)
                     .containsOnlyOnce("\"history\"")
@@ -259,10 +286,7 @@ class OldDataDirIT {
         Path files = work.resolve("unpacked");
         unpack("timelines-356672da.tar.gz", "timelines", files);
         Path backups = files.resolve("backups");
-        try (ServerProcess server = onlySeed()
-                .dataDir(files.resolve(data))
-                .flags("--backup-dir=" + backups, "--initial-snapshot=" + backups)
-                .start()) {
+        try (EmbeddedMember server = onlySeed(files.resolve(data), restoringFrom(backups))) {
             assertThat(etcdctl(server, "get", "", "--prefix"))
                     .isEqualTo("k1\nfirst\nk2\narchived\nk3\nrestored\nk4\narchived\n");
         }
@@ -274,7 +298,10 @@ class OldDataDirIT {
         Files.delete(work.resolve("backups/backup-2027-01-01T09-51-49Z.db"));
         Files.delete(work.resolve("backups/.backup-2027-01-01T09-51-49Z.db.record"));
         FileTrees.delete(work.resolve("backups/archive"));
-        try (ServerProcess server = onlySeed()
+        try (ServerProcess server = ServerCommand.quorate(work)
+                .cluster(SEED)
+                .flags("--autopilot", "--name=m1", "--initial-cluster-token=fixture")
+                .flags("--initial-advertise-peer-urls=http://m1.invalid:2380")
                 .flags("--initial-snapshot=" + work.resolve("backups"))
                 .spawn()) {
             server.awaitLine("#timelines=");
@@ -296,14 +323,15 @@ class OldDataDirIT {
             throws IOException, InterruptedException {
         unpack(folder + "-" + writer + ".tar.gz", folder + "/" + name, work.resolve(name));
         String metrics = ServerCommand.url(Ports.next());
-        try (ServerProcess server = onSocket(name, work.resolve(name))
-                .flags("--listen-metrics-urls=" + metrics)
-                .spawn()) {
+        try (EmbeddedMember server = on(work.resolve(name))
+                .name(name)
+                .listenPeerUrls(List.of(ServerCommand.url(Ports.next())))
+                .settings(Map.of("listen-metrics-urls", metrics))
+                .launch()) {
             String problems = awaitBody(
                     metrics + "/problems",
-                    json -> json.contains("hashes.") || !server.handle().isAlive());
+                    json -> json.contains("hashes.") || server.ready().isCompletedExceptionally());
             assertThat(problems)
-                    .as("the problems of a member with the log %s", server.log())
                     .containsOnlyOnce("\"code\":\"hashes.minority\"")
                     .contains("\"code\":\"hashes.minority\",\"subject\":\"" + idOfM3 + "\"")
                     .doesNotContain("hashes.differ");
@@ -335,7 +363,7 @@ class OldDataDirIT {
             etcdctl(m3, "put", "next", "upgraded");
             String list = Conditions.retry(
                     "the archiving of the new write",
-                    () -> ctl(List.of("backup", "list", backups, "-w", "json")),
+                    () -> offline("backup", "list", backups, "-w", "json"),
                     json -> json.contains("\"lastRevision\":10,"));
             assertThat(list)
                     .containsOnlyOnce("\"history\"")
@@ -375,12 +403,12 @@ class OldDataDirIT {
     void avoidsTheBackupOfAnOutvotedMember() throws IOException, InterruptedException {
         Path backups = work.resolve("backups");
         unpack("verdict-2c91089e.tar.gz", "verdict/backups", backups);
-        assertThat(ctl(List.of("backup", "list", backups.toString())))
+        assertThat(offline("backup", "list", backups.toString()))
                 .containsOnlyOnce("warning:")
                 .contains("08-30-56Z.db may have wrong data", "3459723e95e3e573");
         String fetched = work.resolve("fetched.db").toString();
-        ctl(List.of("backup", "fetch", backups.toString(), fetched, "--rev=3")); // the revision of that backup
-        assertThat(ctl(List.of("export", "--snapshot=" + fetched)))
+        offline("backup", "fetch", backups.toString(), fetched, "--rev=3"); // the revision of that backup
+        assertThat(offline("export", "--snapshot=" + fetched))
                 .contains("right", "later")
                 .doesNotContain("wrong");
     }
@@ -389,7 +417,7 @@ class OldDataDirIT {
     void replaysAndContinuesASparseWal() throws IOException, InterruptedException {
         unpack("sparse-2c91089e.tar.gz", "sparse", work.resolve("data"));
         for (String small : List.of("last\n", "upgraded\n")) {
-            try (ServerProcess server = start()) {
+            try (ServerProcess server = ServerCommand.quorate(work).start()) {
                 assertThat(etcdctl(server, "endpoint", "hashkv", "--rev=133", "-w", "json"))
                         .contains("\"hash\":4290028436,", "\"compact_revision\":130");
                 assertThat(etcdctl(server, "get", "small", "--print-value-only"))
@@ -424,15 +452,13 @@ class OldDataDirIT {
     void enforcesAFileOfQuotaRules() throws IOException, InterruptedException {
         Path files = unpackArchive();
         String expected = Files.readString(files.resolve("quotas.json"));
-        try (ServerProcess server = onlySeed()
-                .dataDir(files.resolve("data"))
-                .flags("--prefix-quota-file=" + files.resolve("quotas"))
-                .start()) {
-            assertThat(awaitBody(
-                            "http://" + server.endpoint() + "/quotas", json -> !json.contains("\"counting\":true")))
+        try (EmbeddedMember server = onlySeed(
+                files.resolve("data"),
+                Map.of("prefix-quota-file", files.resolve("quotas").toString()))) {
+            assertThat(awaitBody(url(server) + "/quotas", json -> !json.contains("\"counting\":true")))
                     .isEqualTo(expected);
             etcdctl(server, "put", "k4", "third");
-            assertThat(server.etcdctl("put", "k5", "fourth", "--command-timeout=30s")
+            assertThat(Program.etcdctl(url(server), "put", "k5", "fourth", TIMEOUT)
                             .err())
                     .contains("prefix quota exceeded");
         }
@@ -468,8 +494,8 @@ class OldDataDirIT {
         Path backups = work.resolve("unpacked");
         unpack("backups-a62ea136.tar.gz", "backups", backups);
         Path older = backups.resolve("backup-2026-12-29T19-11-29Z.db");
-        ctl(List.of("snapshot", "restore", older.toString(), "--data-dir=" + work.resolve("data")));
-        try (ServerProcess server = start()) {
+        offline("snapshot", "restore", older.toString(), "--data-dir=" + work.resolve("data"));
+        try (EmbeddedMember server = start()) {
             assertThat(etcdctl(server, "get", "", "--prefix")).isEqualTo("k1\nv1\nk2\nv2\nlast\n2\n");
         }
     }
@@ -481,23 +507,20 @@ class OldDataDirIT {
             throws IOException, InterruptedException {
         Path files = work.resolve("unpacked");
         unpack("rollback-" + writer + ".tar.gz", "rollback", files);
-        try (ServerProcess server =
-                ServerCommand.quorate(work).dataDir(files.resolve("data")).start()) {
-            String endpoint = "--endpoints=" + server.endpoint();
+        try (EmbeddedMember server = on(files.resolve("data")).start(LIMIT)) {
             String undo = "--undo=" + files.resolve("applied.plan");
-            String timeout = "--command-timeout=30s";
             String resume = "--resume=" + files.resolve("saved.plan");
-            Program resumed = Program.run(List.of(CTL, "rollback", resume, "--yes", endpoint, timeout));
+            Program resumed = ctl(server, "rollback", resume, "--yes");
             assertThat(resumed.exitCode()).as("%s", resumed).isEqualTo(compactedSince ? 1 : 0);
             if (compactedSince) {
                 assertThat(resumed.out()).contains("skip saved/deleted: the history");
-                ctl(List.of("rollback", resume, "--yes", "--include-doubtful", endpoint, timeout));
+                outputOf(ctl(server, "rollback", resume, "--yes", "--include-doubtful"));
             }
-            Program first = Program.run(List.of(CTL, "rollback", undo, "--yes", endpoint, timeout));
+            Program first = ctl(server, "rollback", undo, "--yes");
             assertThat(first.exitCode()).as(first.err()).isEqualTo(recorded ? 0 : 1);
             if (!recorded) {
                 assertThat(first.out()).contains("restored 0 keys, changed 0, deleted 0;", " in doubt");
-                ctl(List.of("rollback", undo, "--yes", "--include-doubtful", endpoint, timeout));
+                outputOf(ctl(server, "rollback", undo, "--yes", "--include-doubtful"));
             }
             if (leases) {
                 assertThat(etcdctl(server, "lease", "timetolive", "1234", "--keys"))
@@ -518,15 +541,8 @@ class OldDataDirIT {
             throws IOException, InterruptedException {
         Path files = work.resolve("unpacked");
         unpack("rollback-356672da.tar.gz", "rollback", files);
-        try (ServerProcess server =
-                ServerCommand.quorate(work).dataDir(files.resolve("data")).start()) {
-            Program rollback = Program.run(List.of(
-                    CTL,
-                    "rollback",
-                    action + "=" + files.resolve("interrupted.plan"),
-                    "--yes",
-                    "--endpoints=" + server.endpoint(),
-                    "--command-timeout=30s"));
+        try (EmbeddedMember server = on(files.resolve("data")).start(LIMIT)) {
+            Program rollback = ctl(server, "rollback", action + "=" + files.resolve("interrupted.plan"), "--yes");
             assertThat(rollback.exitCode()).as("%s", rollback).isEqualTo(exitCode);
             assertThat(rollback.out()).contains(summary);
             assertThat(etcdctl(server, "get", "app/", "--prefix", "--print-value-only")
@@ -547,7 +563,7 @@ class OldDataDirIT {
     @Test
     void restoresASnapshotOfTheFirstRelease() throws IOException, InterruptedException {
         restore("files.tar.gz", "snapshot.db");
-        try (ServerProcess server = start()) {
+        try (EmbeddedMember server = start()) {
             assertThat(etcdctl(server, "endpoint", "hashkv", "-w", "json"))
                     .contains("\"hash\":4092503806,", "\"revision\":31,");
         }
@@ -557,18 +573,13 @@ class OldDataDirIT {
     void importsExportFiles() throws IOException, InterruptedException {
         Path files = work.resolve("unpacked");
         unpack("files.tar.gz", "files", files);
-        try (ServerProcess server = start()) {
+        try (EmbeddedMember server = start()) {
             for (String format : List.of("json", "yaml")) {
-                run(List.of(
-                        "sh",
-                        "-c",
-                        "exec \"$0\" import --format=$1 --endpoints=$2 --command-timeout=30s < \"$3\"",
-                        CTL,
-                        format,
-                        server.endpoint(),
-                        files.resolve("keys." + format).toString()));
-                assertThat(ctl(List.of("export", "--endpoints=" + server.endpoint(), "--command-timeout=30s")))
-                        .isEqualTo(Files.readString(files.resolve("keys.json")));
+                String input = Files.readString(files.resolve("keys." + format));
+                List<String> words =
+                        List.of("quoratectl", "import", "--format=" + format, "--endpoints=" + url(server), TIMEOUT);
+                outputOf(CommandLines.runInRealTime(words, Map.of(), input));
+                assertThat(outputOf(ctl(server, "export"))).isEqualTo(Files.readString(files.resolve("keys.json")));
                 assertThat(etcdctl(server, "del", "", "--prefix")).isEqualTo("14\n");
             }
         }
@@ -577,15 +588,23 @@ class OldDataDirIT {
     private void restore(String archive, String snapshot) throws IOException, InterruptedException {
         Path files = work.resolve("unpacked");
         unpack(archive, "files", files);
-        ctl(List.of("snapshot", "restore", files.resolve(snapshot).toString(), "--data-dir=" + work.resolve("data")));
+        offline("snapshot", "restore", files.resolve(snapshot).toString(), "--data-dir=" + work.resolve("data"));
     }
 
-    private ServerProcess start() throws IOException, InterruptedException {
-        return ServerProcess.start(TestPrograms.quorate(), work, List.of("--enable-v2"));
+    private EmbeddedMember start() {
+        return on(work.resolve("data")).settings(Map.of("enable-v2", "true")).start(LIMIT);
+    }
+
+    private static EmbeddedMember.Builder on(Path data) {
+        return EmbeddedMember.on(data).listen(ServerCommand.url(Ports.next()));
+    }
+
+    private static String url(EmbeddedMember server) {
+        return server.clientUrls().get(0);
     }
 
     private void assertServesUsersLeasesAndV2Keys() throws IOException, InterruptedException {
-        try (ServerProcess server = start()) {
+        try (EmbeddedMember server = start()) {
             assertThat(etcdctl(server, ROOT, "endpoint", "hashkv", "-w", "json"))
                     .contains("\"hash\":2193634140,", "\"compact_revision\":20,", "\"revision\":40,");
             assertThat(etcdctl(server, ROOT, "lease", "timetolive", "1234", "--keys"))
@@ -601,8 +620,8 @@ class OldDataDirIT {
         }
     }
 
-    private static String v2(ServerProcess server, String credentials) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.endpoint() + "/v2/keys/net"))
+    private static String v2(EmbeddedMember server, String credentials) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url(server) + "/v2/keys/net"))
                 .header(
                         "Authorization",
                         "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)))
@@ -614,29 +633,37 @@ class OldDataDirIT {
                 .body();
     }
 
+    private static String etcdctl(EmbeddedMember server, String... arguments) throws IOException, InterruptedException {
+        return etcdctl(url(server), arguments);
+    }
+
     private static String etcdctl(ServerProcess server, String... arguments) throws IOException, InterruptedException {
-        return run(Stream.concat(
-                        Stream.of(
-                                TestPrograms.etcdctl().toString(),
-                                "--endpoints=" + server.endpoint(),
-                                "--dial-timeout=30s", // includes the login
-                                "--command-timeout=30s"),
-                        Stream.of(arguments))
-                .toList());
+        return etcdctl(server.endpoint(), arguments);
     }
 
-    private static String ctl(List<String> arguments) throws IOException, InterruptedException {
-        return run(Stream.concat(Stream.of(CTL), arguments.stream()).toList());
+    /** The dial timeout includes the login. */
+    private static String etcdctl(String endpoint, String[] arguments) throws IOException, InterruptedException {
+        String program = TestPrograms.etcdctl().toString();
+        return outputOf(
+                Program.run(words(arguments, program, "--endpoints=" + endpoint, "--dial-timeout=30s", TIMEOUT)));
     }
 
-    private static String run(List<String> command) throws IOException, InterruptedException {
-        Program program = Program.run(command);
-        assertThat(program.exitCode()).as(program.err()).isZero();
+    private static Program ctl(EmbeddedMember server, String... arguments) {
+        return CommandLines.runInRealTime(
+                words(arguments, "quoratectl", "--endpoints=" + url(server), TIMEOUT), Map.of(), "");
+    }
+
+    private static String offline(String... arguments) {
+        return outputOf(CommandLines.runInRealTime(words(arguments, "quoratectl"), Map.of(), ""));
+    }
+
+    private static List<String> words(String[] arguments, String... programAndFlags) {
+        return Stream.of(programAndFlags, arguments).flatMap(Stream::of).toList();
+    }
+
+    private static String outputOf(Program program) {
+        assertThat(program.exitCode()).as("%s", program).isZero();
         return program.out();
-    }
-
-    private static String run(Member member, String... arguments) throws IOException, InterruptedException {
-        return ClusterProcess.retryUntilSuccess(() -> member.etcdctl(arguments));
     }
 
     private void unpack(String file, String folder, Path target) throws IOException, InterruptedException {
@@ -645,8 +672,7 @@ class OldDataDirIT {
                 Objects.requireNonNull(OldDataDirIT.class.getResourceAsStream(DATA_DIRS + file), file)) {
             Files.copy(content, packed);
         }
-        Program tar = Program.run(List.of("tar", "-xzf", packed.toString(), "-C", work.toString()));
-        assertThat(tar.exitCode()).as(tar.err()).isZero();
+        outputOf(Program.run(List.of("tar", "-xzf", packed.toString(), "-C", work.toString())));
         Files.createDirectories(target.getParent());
         Files.move(work.resolve(folder), target);
     }

@@ -5,16 +5,18 @@ import dev.quorate.ctl.Programs;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Output;
 import dev.quorate.ctl.io.Resources;
+import dev.quorate.ctl.io.SystemTimer;
 import dev.quorate.ctl.io.Timer;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Runs command lines in this JVM, with a simulated clock. */
+/** Runs command lines in this JVM. Each instance has a simulated clock. */
 public final class CommandLines {
     private final Runnable onPause;
     private long nanos;
@@ -48,20 +50,38 @@ public final class CommandLines {
                 return 0;
             }
         };
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        Console console = new Console(
-                InputStream.nullInputStream(),
-                new Output(text),
-                new Output(text),
-                Map.of(),
-                timer,
-                new AbsentUser(),
-                new Resources());
         List<String> words = Stream.of(line.split(" "))
                 .map(word -> word.replace("DIR", data.toString()))
                 .toList();
-        int code = Programs.named(words.get(0)).run(words.subList(1, words.size()), console);
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        int code = run(words, Map.of(), "", timer, text, text);
         return code + " " + text.toString(StandardCharsets.UTF_8);
+    }
+
+    /** Runs a command on the system clock, with environment variables and a text as standard input. */
+    public static Program runInRealTime(List<String> words, Map<String, String> variables, String input) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int code = run(words, variables, input, new SystemTimer(), out, err);
+        return new Program(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    }
+
+    private static int run(
+            List<String> words,
+            Map<String, String> variables,
+            String input,
+            Timer timer,
+            OutputStream out,
+            OutputStream err) {
+        Console console = new Console(
+                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
+                new Output(out),
+                new Output(err),
+                variables,
+                timer,
+                new AbsentUser(),
+                new Resources());
+        return Programs.named(words.get(0)).run(words.subList(1, words.size()), console);
     }
 
     private static final class AbsentUser implements Console.User {
