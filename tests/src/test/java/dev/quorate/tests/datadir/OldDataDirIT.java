@@ -131,6 +131,25 @@ class OldDataDirIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"h2", "rocksdb", "bbolt"})
+    void opensAKilledMemberAndDeletesItsOwnerRecords(String storage) throws IOException, InterruptedException {
+        unpack("killed-f3462bc8.tar.gz", "killed/" + storage, work.resolve("data"));
+        List<Path> records;
+        try (Stream<Path> files = Files.walk(work.resolve("data"))) {
+            records = files.filter(file -> file.toString().contains(".owner-")).toList();
+        }
+        try (EmbeddedMember server = start()) {
+            assertThat(records).hasSize(2).noneMatch(Files::exists);
+            assertThat(etcdctl(server, "endpoint", "hashkv", "-w", "json"))
+                    .contains("\"hash\":840399777,", "\"compact_revision\":4,", "\"revision\":10,");
+            assertThat(etcdctl(server, "get", "", "--prefix"))
+                    .isEqualTo("k1\nv4\nk2\nv5\nlast\nacknowledged\nleased\nyes\n");
+            assertThat(etcdctl(server, "lease", "timetolive", "1234", "--keys"))
+                    .contains("TTL(3000000000s)", "attached keys([leased])");
+        }
+    }
+
     /** The second start reads the record as the first one has left it. */
     @Test
     void opensADirectoryOfTheAutopilot() throws IOException, InterruptedException {
