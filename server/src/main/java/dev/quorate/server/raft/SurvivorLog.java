@@ -185,10 +185,18 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
 
     /** Returns whether this member is removed up to an entry. Its id can then never vote again. */
     public boolean isRemoved(long index) {
-        return rows.isRemoved(memberId)
-                || changesUpTo(index).stream()
-                        .anyMatch(
-                                change -> change.type() == ConfChange.Type.REMOVE_NODE && change.nodeId() == memberId);
+        return rows.isRemoved(memberId) || Math.min(index, lastIndex()) > lastIndexBeforeRemoval();
+    }
+
+    /** Returns the entry before the first unapplied removal of this member; without one, the last entry. */
+    public long lastIndexBeforeRemoval() {
+        for (Entry entry : entries(applied, lastIndex())) {
+            ConfChange change = entry.type() == EntryType.CONF_CHANGE ? ConfChange.decode(entry.data()) : null;
+            if (change != null && change.type() == ConfChange.Type.REMOVE_NODE && change.nodeId() == memberId) {
+                return entry.index() - 1;
+            }
+        }
+        return lastIndex();
     }
 
     /** Continues the same log after an entry from the commit index on, and discards the later entries. */

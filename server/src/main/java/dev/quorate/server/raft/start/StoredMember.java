@@ -253,17 +253,17 @@ record StoredMember(
                 && ComparisonRecord.decode(data.differences().readForRecovery()).isOutvoted(log.memberId())) {
             throw new BootException(SurvivorLog.REFUSED + Quarantine.noSurvivor(log.memberId()));
         }
-        // etcd keeps the committed entries. A directory of the autopilot may have the last copy of a later one.
-        boolean whole = DataDir.hasAutopilotRecord(config.storage().dataDir()) && !log.isRemoved(log.lastIndex());
-        long kept = whole ? log.lastIndex() : log.commitIndex();
-        RaftBootstrap alone = log.aloneAfter(kept);
+        // etcd keeps only the entries that are known to be committed. Here, both the WAL's commit index and the store's
+        // applied index can lag behind a write that this member has acknowledged.
+        long kept = log.lastIndexBeforeRemoval();
         if (kept < log.lastIndex()) {
             LOG.atWarn()
-                    .addKeyValue("commit-index", log.commitIndex())
-                    .addKeyValue("discarded-entries", log.lastIndex() - log.commitIndex())
-                    .log("--force-new-cluster discards the entries that are not known to be committed");
+                    .addKeyValue("last-kept-index", kept)
+                    .addKeyValue("discarded-entries", log.lastIndex() - kept)
+                    .log("--force-new-cluster discards the removal of this member and all later entries, which are not"
+                            + " known to be committed");
         }
-        return alone;
+        return log.aloneAfter(kept);
     }
 
     /** Ends the timeline if the log is forced or may be a copy. Called before the log is written. */
