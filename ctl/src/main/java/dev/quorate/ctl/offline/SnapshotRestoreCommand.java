@@ -118,7 +118,7 @@ final class SnapshotRestoreCommand {
             throw new ExitException(ExitException.FAILED, "open " + file + ": no such file or directory");
         }
         Failures.report("", "", () -> {
-            BackupFetch.warningFor(file).ifPresent(text -> console.err().println("warning: " + text));
+            warnOfMissingWrites(file, console);
             Progress progress = new Progress(console, "restore");
             long fileBytes = Files.size(file);
             SnapshotRestore restore = SnapshotRestore.of(file, target)
@@ -157,7 +157,7 @@ final class SnapshotRestoreCommand {
         Failures.requireFile(file);
         boolean dryRun = arguments.bool("dry-run");
         Failures.report("", "", () -> {
-            BackupFetch.warningFor(file).ifPresent(text -> console.err().println("warning: " + text));
+            warnOfMissingWrites(file, console);
             DatabaseFlags flags =
                     DatabaseFlags.of(DATABASE_FLAGS.stream().collect(Collectors.toMap(flag -> flag, arguments::text)));
             Progress progress = new Progress(console, "restore");
@@ -177,6 +177,12 @@ final class SnapshotRestoreCommand {
                                 + HEAP_PER_QUOTA * quota + " MiB");
             }
         });
+    }
+
+    private static void warnOfMissingWrites(Path file, Console console) {
+        BackupFetch.warningFor(file)
+                .or(() -> SnapshotRestore.warningFor(file))
+                .ifPresent(text -> console.err().println("warning: " + text));
     }
 
     /** Parses the members and checks that the URLs of this one are among them. */

@@ -384,7 +384,8 @@ public final class ReceivedSnapshots implements AutoCloseable {
         }
     }
 
-    private static long index(SnapshotFile content) {
+    /** Returns the applied index of a snapshot; 0 if it has none. */
+    public static long index(SnapshotFile content) {
         try (Cursor rows = content.scan(Buckets.META.name())) {
             while (rows.next()) {
                 if (rows.key().equals(Buckets.CONSISTENT_INDEX)) {
