@@ -562,10 +562,9 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({"17, 16384, 130000", "25, 15000, 15000"})
-    void recordsNoProfilesUnasked(String version, int callsWithRenice, int callsWithout)
+    void recordsNoProfilesUnasked(String version, int callsOnLinux, int callsElsewhere)
             throws IOException, InterruptedException {
-        boolean renice = Files.exists(Path.of("/proc/self")) && Files.isExecutable(Path.of("/usr/bin/renice"));
-        int callsBeforeC2 = renice ? callsWithRenice : callsWithout;
+        int callsBeforeC2 = Files.exists(Path.of("/proc/self")) ? callsOnLinux : callsElsewhere;
         installArchivingInForeground(version, ":");
         archiveAfter(":");
 
@@ -573,17 +572,19 @@ class LauncherTest {
         assertThat(lastCall())
                 .contains("-XX:Tier4InvocationThreshold=" + callsBeforeC2 + " ")
                 .doesNotContain("Tier2");
-        assertThat(lastCall().contains("-Dquorate.compiler.nice=true")).isEqualTo(callsBeforeC2 == 16384);
     }
 
-    @ParameterizedTest
-    @CsvSource({"-Dquorate.compiler.nice=false", "-XX:+UseDynamicNumberOfCompilerThreads"})
-    void optimizesLateIfTheCompilerKeepsItsPriority(String option) throws IOException, InterruptedException {
+    /** A compiler thread without CPU time would delay each safepoint, and the JVM limits their number by the memory. */
+    @Test
+    void leavesThePriorityAndTheNumberOfCompilerThreadsToTheJvm() throws IOException, InterruptedException {
         installArchivingInForeground("17", ":");
+        archiveAfter("export QUORATE_AUTO_ARCHIVE=false");
+        String usual = lastCall();
 
-        archiveAfter("export QUORATE_AUTO_ARCHIVE=false QUORATE_JAVA_OPTS=" + option);
+        archiveAfter("export QUORATE_AUTO_ARCHIVE=false QUORATE_JAVA_OPTS=-Dquorate.compiler.nice=false");
 
-        assertThat(lastCall()).contains("-XX:Tier4InvocationThreshold=130000 ").doesNotContain("nice=true");
+        assertThat(usual).doesNotContain("compiler.nice", "CompilerThread");
+        assertThat(lastCall().replace(" -Dquorate.compiler.nice=false", "")).isEqualTo(usual);
     }
 
     private void standIn(String name, String script) throws IOException {
