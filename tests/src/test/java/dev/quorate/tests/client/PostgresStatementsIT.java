@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What instances send to PostgreSQL. Each limit allows for the timers, so a slow machine only loosens it. */
-@Tag("extended")
 class PostgresStatementsIT {
     private static final int CALLS = 200;
 
@@ -54,6 +53,7 @@ class PostgresStatementsIT {
     }
 
     @Test
+    @Tag("extended")
     void takesAFreeLockWithTwoAppendsAndNoHintOfItsOwn() throws InterruptedException {
         List<Quorate> all = store.start(3);
         all.forEach(each -> each.watch("other/", changes -> {}));
@@ -68,6 +68,7 @@ class PostgresStatementsIT {
     }
 
     @Test
+    @Tag("extended")
     void readsWithOneStatementThatRunsOneQuery() throws InterruptedException {
         Quorate instance = store.start(1).get(0);
         instance.put("key", "");
@@ -79,6 +80,7 @@ class PostgresStatementsIT {
     }
 
     @Test
+    @Tag("extended")
     void renewsALeaseWithoutWakingManyInstances() throws InterruptedException {
         int count = 8;
         Leases leases = store.start(count).get(1).services().leases();

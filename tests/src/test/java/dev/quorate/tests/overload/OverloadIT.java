@@ -16,12 +16,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** Short form of {@code dev/test/overload}, which sets the properties for longer runs. */
 @EnabledOnOs(OS.LINUX) // measures the resident memory
 @Tag("alone") // fills the CPU
-@Tag("extended")
 class OverloadIT {
     @TempDir
     Path work;
 
     @Test
+    void servesWellBehavedClientBesideUnreadWatches() throws IOException, InterruptedException {
+        assertThat(OverloadRun.quorate(work, "rocksdb", List.of(step("watches")), 2))
+                .as("broken promises")
+                .isEmpty();
+    }
+
+    @Test
+    @Tag("extended")
     void servesWellBehavedClientUnderOverload() throws IOException, InterruptedException {
         assertThat(run(work)).as("broken promises").isEmpty();
     }
