@@ -20,6 +20,7 @@ import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandHeader;
 import dev.quorate.schema.Commands;
 import dev.quorate.schema.MemberRecords;
+import dev.quorate.server.timeline.Position;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -174,6 +175,14 @@ class RaftBootstrapTest {
         assertThat(log.isRemoved(2)).isFalse();
         assertThat(log.isRemoved(3)).isTrue();
         assertThat(log.lastWriteIndex()).isEqualTo(3);
+    }
+
+    @Test
+    void sharesNoUncommittedEntryOfALaterTermWithTheOldCluster() {
+        Entry founder = change(1, 1, ConfChange.Type.ADD_NODE, 1);
+        SurvivorLog log = survivor(log(new HardState(4, 0, 2), founder, normal(2, 2), normal(2, 3), normal(4, 4)), 0);
+        assertThat(log.lastOfCommittedTerm(4)).isEqualTo(new Position(2, 3));
+        assertThat(log.lastOfCommittedTerm(2)).isEqualTo(new Position(2, 2));
     }
 
     @Test

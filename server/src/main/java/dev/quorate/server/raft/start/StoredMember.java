@@ -278,7 +278,9 @@ record StoredMember(
                         identity().clusterId(), survivorLog(content).commitIndex(), end);
                 autopilotRecord.accept(lineage -> timeline.fork(lineage, fork, lineage.clusterId()));
             }
-            timeline.set(timeline.get().forkAt(end)); // a directory without a record has only a timeline
+            // A directory without a record has only a timeline.
+            Position shared = content == null ? end : survivorLog(content).lastOfCommittedTerm(end.index());
+            timeline.set(timeline.get().forkAt(shared));
         }
     }
 
