@@ -10,7 +10,7 @@ import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Flag;
-import dev.quorate.server.offline.BackupFetch;
+import dev.quorate.server.offline.SnapshotRestore;
 import dev.quorate.server.offline.SnapshotKeys;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -54,7 +54,7 @@ public final class KeySource {
         SnapshotKeys keys =
                 new SnapshotKeys(file, range, revision, Runtime.getRuntime().maxMemory() / 4);
         console.resources().add(keys::close);
-        BackupFetch.warningFor(file).ifPresent(text -> console.err().println("warning: " + text));
+        SnapshotRestore.warningFor(file).ifPresent(text -> console.err().println("warning: " + text));
         if (!keys.hasHash()) {
             console.err().println("warning: " + file + " has no checksum, so corrupt values cannot be detected");
         }

@@ -12,7 +12,6 @@ import dev.quorate.ctl.line.Flag;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.UrlLists;
 import dev.quorate.server.config.text.DatabaseFlags;
-import dev.quorate.server.offline.BackupFetch;
 import dev.quorate.server.offline.DatabaseRestore;
 import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
@@ -118,7 +117,7 @@ final class SnapshotRestoreCommand {
             throw new ExitException(ExitException.FAILED, "open " + file + ": no such file or directory");
         }
         Failures.report("", "", () -> {
-            warnOfMissingWrites(file, console);
+            SnapshotRestore.warningFor(file).ifPresent(text -> console.err().println("warning: " + text));
             Progress progress = new Progress(console, "restore");
             long fileBytes = Files.size(file);
             SnapshotRestore restore = SnapshotRestore.of(file, target)
@@ -157,7 +156,7 @@ final class SnapshotRestoreCommand {
         Failures.requireFile(file);
         boolean dryRun = arguments.bool("dry-run");
         Failures.report("", "", () -> {
-            warnOfMissingWrites(file, console);
+            SnapshotRestore.warningFor(file).ifPresent(text -> console.err().println("warning: " + text));
             DatabaseFlags flags =
                     DatabaseFlags.of(DATABASE_FLAGS.stream().collect(Collectors.toMap(flag -> flag, arguments::text)));
             Progress progress = new Progress(console, "restore");
@@ -177,12 +176,6 @@ final class SnapshotRestoreCommand {
                                 + HEAP_PER_QUOTA * quota + " MiB");
             }
         });
-    }
-
-    private static void warnOfMissingWrites(Path file, Console console) {
-        BackupFetch.warningFor(file)
-                .or(() -> SnapshotRestore.warningFor(file))
-                .ifPresent(text -> console.err().println("warning: " + text));
     }
 
     /** Parses the members and checks that the URLs of this one are among them. */

@@ -88,7 +88,7 @@ class UncommittedTailTest {
     }
 
     @Test
-    void restoreOfTheStoreFileWarnsThatItLacksIt() {
+    void readersOfTheStoreFileWarnThatItLacksIt() {
         String restore = "quoratectl snapshot restore DIR/data/member/snap/db --skip-hash-check --data-dir DIR/";
         create("bbolt");
         assertThat(new CommandLines(() -> {}).run(restore + "complete", work))
@@ -100,6 +100,9 @@ class UncommittedTailTest {
         assertThat(new CommandLines(() -> {}).run(restore + "incomplete", work))
                 .startsWith("0 warning: ")
                 .contains("up to " + (log.lastIndex() + 1), "--force-new-cluster");
+        assertThat(new CommandLines(() -> {}).run("quoratectl export --snapshot DIR/member/snap/db", data()))
+                .startsWith("0 ")
+                .contains("may be acknowledged writes");
     }
 
     private Path data() {
