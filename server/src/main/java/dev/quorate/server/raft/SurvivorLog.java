@@ -195,18 +195,20 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
 
     /** Returns whether this member is removed up to an entry. Its id can then never vote again. */
     public boolean isRemoved(long index) {
-        return rows.isRemoved(memberId) || Math.min(index, lastIndex()) > lastIndexBeforeRemoval();
+        return rows.isRemoved(memberId)
+                || changesUpTo(index).stream()
+                        .anyMatch(
+                                change -> change.type() == ConfChange.Type.REMOVE_NODE && change.nodeId() == memberId);
     }
 
-    /** Returns the entry before the first unapplied removal of this member; without one, the last entry. */
+    /** Returns the last entry, or the one before an uncommitted removal of this member or of the last voter. */
     public long lastIndexBeforeRemoval() {
-        for (Entry entry : entries(applied, lastIndex())) {
-            ConfChange change = entry.type() == EntryType.CONF_CHANGE ? ConfChange.decode(entry.data()) : null;
-            if (change != null && change.type() == ConfChange.Type.REMOVE_NODE && change.nodeId() == memberId) {
-                return entry.index() - 1;
-            }
-        }
-        return lastIndex();
+        return entries(commitIndex(), lastIndex()).stream()
+                .filter(entry -> entry.type() == EntryType.CONF_CHANGE)
+                .mapToLong(Entry::index)
+                .filter(index -> isRemoved(index) || membersAt(index).voters().isEmpty())
+                .findFirst()
+                .orElse(lastIndex() + 1) - 1;
     }
 
     /** Continues the same log after an entry from the commit index on, and discards the later entries. */

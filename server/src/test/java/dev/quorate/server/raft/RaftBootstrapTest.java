@@ -178,6 +178,17 @@ class RaftBootstrapTest {
     }
 
     @Test
+    void learnerKeepsWhatPrecedesTheRemovalOfTheLastVoter() {
+        WalContent content = log(
+                new HardState(1, 0, 2),
+                change(1, 1, ConfChange.Type.ADD_NODE, 2),
+                change(1, 2, ConfChange.Type.ADD_LEARNER_NODE, 1),
+                normal(1, 3),
+                change(1, 4, ConfChange.Type.REMOVE_NODE, 2));
+        assertThat(survivor(content, 0).lastIndexBeforeRemoval()).isEqualTo(3);
+    }
+
+    @Test
     void sharesNoUncommittedEntryOfALaterTermWithTheOldCluster() {
         Entry founder = change(1, 1, ConfChange.Type.ADD_NODE, 1);
         SurvivorLog log = survivor(log(new HardState(4, 0, 2), founder, normal(2, 2), normal(2, 3), normal(4, 4)), 0);

@@ -260,8 +260,8 @@ record StoredMember(
             LOG.atWarn()
                     .addKeyValue("last-kept-index", kept)
                     .addKeyValue("discarded-entries", log.lastIndex() - kept)
-                    .log("--force-new-cluster discards the removal of this member and all later entries, which are not"
-                            + " known to be committed");
+                    .log("--force-new-cluster discards an uncommitted removal of this member or of the last voter,"
+                            + " and all later entries");
         }
         return log.aloneAfter(kept);
     }
