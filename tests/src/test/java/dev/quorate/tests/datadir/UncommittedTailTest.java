@@ -99,7 +99,7 @@ class UncommittedTailTest {
 
         assertThat(new CommandLines(() -> {}).run(restore + "incomplete", work))
                 .startsWith("0 warning: ")
-                .contains("up to " + (log.lastIndex() + 1), "--force-new-cluster");
+                .contains("up to " + (log.lastIndex() + 1), "#retained-data");
         assertThat(new CommandLines(() -> {}).run("quoratectl export --snapshot DIR/member/snap/db", data()))
                 .startsWith("0 ")
                 .contains("may be acknowledged writes");
