@@ -18,6 +18,7 @@ import dev.quorate.server.backup.store.BackupFolder;
 import dev.quorate.server.backup.store.BackupName;
 import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.backup.store.BackupStore.DamagedException;
+import dev.quorate.server.datadir.MemberCheck;
 import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -178,6 +179,7 @@ public final class InitialSnapshots {
         Version version = new Version(item, Kind.NAMED);
         if (!cache.containsKey(version)) {
             logVerification(setting.toString());
+            MemberCheck.laterWrites(setting, format).ifPresent(LOG::warn);
             try (SnapshotFile file = VerifiedSnapshots.open(format, setting)) {
                 cache.put(version, Optional.of(BackupCatalog.describe(setting, file, format, Kind.NAMED)));
             } catch (RuntimeException e) { // the decoding of its rows may fail too

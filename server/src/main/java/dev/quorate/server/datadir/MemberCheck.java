@@ -2,18 +2,25 @@
 package dev.quorate.server.datadir;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.snapshot.SnapshotException;
+import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageReader.Cursor;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
+import dev.quorate.raft.log.WalDamagedException;
+import dev.quorate.raft.log.WalSurvey;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +36,26 @@ public final class MemberCheck {
     /** Reads the whole WAL, and keeps only its last entry. Throws if the WAL is damaged. */
     public static Optional<WalContent> readLog(Path member) {
         return Wal.read(RecoveredLog.wal(member), Long.MAX_VALUE, 0);
+    }
+
+    /** Returns a warning if a file that serves as a snapshot is a member's store, and may lack writes of its WAL. */
+    public static Optional<String> laterWrites(Path snapshot, SnapshotFormat format) {
+        Path source = snapshot.toAbsolutePath().normalize();
+        Path wal = source.resolve("../../wal").normalize();
+        if (!source.endsWith("member/snap/db")) {
+            return Optional.empty();
+        } else if (!Files.isDirectory(wal)) {
+            return Optional.of(snapshot + " may lack the last writes of its member, whose WAL is not in " + wal);
+        }
+        try (SnapshotFile file = format.openUnverified(source)) {
+            long applied = ReceivedSnapshots.index(file);
+            long last = new WalSurvey(wal).findLast(applied, entry -> !entry.data().isEmpty());
+            return last == 0 ? Optional.empty() : Optional.of(snapshot + " ends at entry " + applied + ", but " + wal
+                    + " has entries up to " + last + ", which may be acknowledged writes. To keep them, unless the member was removed, save a snapshot"
+                    + " of a separate member on a copy; see docs/operators/disaster-recovery.md#retained-data");
+        } catch (SnapshotException | WalDamagedException | UncheckedIOException e) {
+            return Optional.of("cannot check whether " + wal + " has later writes: " + FailureText.of(e));
+        }
     }
 
     /**
