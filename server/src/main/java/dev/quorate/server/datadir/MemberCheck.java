@@ -49,9 +49,13 @@ public final class MemberCheck {
         }
         try (SnapshotFile file = format.openUnverified(source)) {
             long applied = ReceivedSnapshots.index(file);
-            long last = new WalSurvey(wal).findLast(applied, entry -> !entry.data().isEmpty());
-            return last == 0 ? Optional.empty() : Optional.of(snapshot + " ends at entry " + applied + ", but " + wal
-                    + " has entries up to " + last + ", which may be acknowledged writes. To keep them, unless the member was removed, save a snapshot"
+            long last =
+                    new WalSurvey(wal).findLast(applied, entry -> !entry.data().isEmpty());
+            if (last == 0) {
+                return Optional.empty();
+            }
+            return Optional.of(snapshot + " ends at entry " + applied + ", but " + wal + " has entries up to " + last
+                    + ", which may be acknowledged writes. To keep them, unless the member was removed, save a snapshot"
                     + " of a separate member on a copy; see docs/operators/disaster-recovery.md#retained-data");
         } catch (SnapshotException | WalDamagedException | UncheckedIOException e) {
             return Optional.of("cannot check whether " + wal + " has later writes: " + FailureText.of(e));

@@ -98,7 +98,9 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
      */
     public Position lastOfCommittedTerm(long index) {
         long term = termOf(commitIndex());
-        long later = entries(commitIndex(), index).stream().filter(entry -> entry.term() == term).count();
+        long later = entries(commitIndex(), index).stream()
+                .filter(entry -> entry.term() == term)
+                .count();
         return new Position(term, commitIndex() + later);
     }
 
@@ -203,12 +205,14 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
 
     /** Returns the last entry, or the one before an uncommitted removal of this member or of the last voter. */
     public long lastIndexBeforeRemoval() {
-        return entries(commitIndex(), lastIndex()).stream()
-                .filter(entry -> entry.type() == EntryType.CONF_CHANGE)
-                .mapToLong(Entry::index)
-                .filter(index -> isRemoved(index) || membersAt(index).voters().isEmpty())
-                .findFirst()
-                .orElse(lastIndex() + 1) - 1;
+        for (Entry entry : entries(commitIndex(), lastIndex())) {
+            long index = entry.index();
+            if (entry.type() == EntryType.CONF_CHANGE
+                    && (isRemoved(index) || membersAt(index).voters().isEmpty())) {
+                return index - 1;
+            }
+        }
+        return lastIndex();
     }
 
     /** Continues the same log after an entry from the commit index on, and discards the later entries. */

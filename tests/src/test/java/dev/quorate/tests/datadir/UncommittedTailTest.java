@@ -177,7 +177,9 @@ class UncommittedTailTest {
     }
 
     private static List<String> keys(EmbeddedMember member, boolean serializable) {
-        RangeRequest all = RangeRequest.builder(KeyRange.prefix(Bytes.EMPTY)).serializable(serializable).build();
+        RangeRequest all = RangeRequest.builder(KeyRange.prefix(Bytes.EMPTY))
+                .serializable(serializable)
+                .build();
         return member.kv().range(all).join().kvs().stream()
                 .map(found -> found.key().toUtf8())
                 .toList();

@@ -52,6 +52,7 @@ class ForcedStartIT {
     }
 
     private static String value(Member member) {
-        return retryUntilSuccess(() -> member.etcdctl("get", "key", "--print-value-only")).strip();
+        return retryUntilSuccess(() -> member.etcdctl("get", "key", "--print-value-only"))
+                .strip();
     }
 }

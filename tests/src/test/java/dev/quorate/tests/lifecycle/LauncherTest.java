@@ -578,7 +578,8 @@ class LauncherTest {
     @Test
     void leavesThePriorityAndTheNumberOfCompilerThreadsToTheJvm() throws IOException, InterruptedException {
         installArchivingInForeground("17", ":");
-        archiveAfter("export QUORATE_AUTO_ARCHIVE=false");
+        archiveAfter(":"); // creates the archive
+        archiveAfter("export QUORATE_AUTO_ARCHIVE=false QUORATE_JAVA_OPTS=");
         String usual = lastCall();
 
         archiveAfter("export QUORATE_AUTO_ARCHIVE=false QUORATE_JAVA_OPTS=-Dquorate.compiler.nice=false");
