@@ -44,7 +44,7 @@ public interface Auth {
     /**
      * Returns whether authentication is enabled, and the auth revision, as far as this member has applied them. Unlike
      * {@link #status}, it needs no leader, ignores the caller and is not audited. It may lack changes that other
-     * members have acknowledged.
+     * members have acknowledged. While an instance reloads its store from a database, a client waits for that.
      *
      * @return the response. An implementation without a state of its own, such as a proxy, returns {@link #status}
      */

@@ -63,7 +63,6 @@ final class MemberReplica implements Replica {
                 capacity);
     }
 
-    /** Returns whether the store has not caught up since its load, so that it may have former passwords. */
     boolean isSetBack() {
         return setBack;
     }

@@ -100,6 +100,11 @@ public record SharedMember(Member member, SharedConsensus log) {
         }
 
         @Override
+        public boolean isSetBack() {
+            return replica.isSetBack();
+        }
+
+        @Override
         public List<dev.quorate.api.model.Member> callable() {
             return membership.members().stream().filter(one -> one.id() == self).toList();
         }

@@ -78,13 +78,23 @@ public final class Access implements KeyMemory.Permissions {
         }
     }
 
-    private AuthState state() {
-        return control.authenticator().state();
+    /** Returns whether the caller has to wait for a reload, which may have revived former users and roles. */
+    public boolean isSetBack() {
+        return !unrestricted && control.replication().roster().isSetBack();
+    }
+
+    /** Returns the users and roles that decide about the caller. Throws {@code NO_LEADER} if {@link #isSetBack}. */
+    public AuthState state() {
+        AuthState auth = control.authenticator().state();
+        if (isSetBack()) {
+            throw EtcdError.NO_LEADER.exception();
+        }
+        return auth == control.authenticator().state() ? auth : state(); // a reload may have ended in between
     }
 
     /** Returns whether requests of the caller need no permissions. */
     public boolean isOpen() {
-        return unrestricted || !state().enabled();
+        return unrestricted || control.isDisabled();
     }
 
     /** Returns whether the caller has all permissions. Does not wait for a login that is not applied yet. */
@@ -123,7 +133,7 @@ public final class Access implements KeyMemory.Permissions {
 
     /** Proposes a command with the identity of the caller, and counts its response in a reservation. */
     public <R> CompletableFuture<R> propose(Command<R> command, ResponseMemory response) {
-        if (!state().enabled()) {
+        if (control.isDisabled()) {
             return control.replication().proposals().propose(command, Identity.NONE, response, turn);
         }
         return identified(identity -> control.replication().proposals().propose(command, identity, response, turn));
@@ -132,10 +142,10 @@ public final class Access implements KeyMemory.Permissions {
     /**
      * Returns the identity of the caller.
      *
-     * @throws EtcdException {@code INVALID_AUTH_TOKEN}
+     * @throws EtcdException {@code INVALID_AUTH_TOKEN} or {@code NO_LEADER}
      */
     private Identity identity() {
-        return state().enabled() ? control.authenticator().identify(caller) : Identity.NONE;
+        return unrestricted || state().enabled() ? control.authenticator().identify(caller) : Identity.NONE;
     }
 
     /**
@@ -152,7 +162,7 @@ public final class Access implements KeyMemory.Permissions {
         if (SnapshotToken.is(caller.token())) {
             return refuseSnapshotToken();
         }
-        if (control.mayBeTooEarly(caller)) {
+        if (isSetBack() || control.mayBeTooEarly(caller)) {
             return control.replication().reads().confirm().thenCompose(applied -> request.apply(identity()));
         }
         try {
@@ -165,7 +175,7 @@ public final class Access implements KeyMemory.Permissions {
     /** Waits for the database first. Otherwise the client would log in again at once, and use up its attempts. */
     private <T> CompletableFuture<T> refuseSnapshotToken() {
         return control.replication().reads().confirm().handle((applied, failure) -> {
-            throw EtcdError.INVALID_AUTH_TOKEN.exception();
+            throw (isSetBack() ? EtcdError.NO_LEADER : EtcdError.INVALID_AUTH_TOKEN).exception();
         });
     }
 
@@ -221,14 +231,14 @@ public final class Access implements KeyMemory.Permissions {
     }
 
     /**
-     * Waits, if necessary, until this member has applied the login of the caller. Linearizable reads need not wait for
-     * it.
+     * Waits, if necessary, until this member has applied the login of the caller, and has caught up after a reload.
+     * Linearizable reads need not wait for that.
      */
     public <T> CompletableFuture<T> afterLogin(Supplier<CompletableFuture<T>> read) {
         if (SnapshotToken.is(caller.token()) && !isOpen()) {
             return refuseSnapshotToken();
         }
-        return isOpen() || !control.mayBeTooEarly(caller)
+        return isOpen() || !(isSetBack() || control.mayBeTooEarly(caller))
                 ? read.get()
                 : control.replication().reads().confirm().thenCompose(applied -> read.get());
     }

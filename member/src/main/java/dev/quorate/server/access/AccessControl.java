@@ -4,6 +4,7 @@ package dev.quorate.server.access;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.security.SnapshotToken;
+import dev.quorate.auth.AuthState;
 import dev.quorate.auth.RequestRules;
 import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.replication.Replication;
@@ -52,6 +53,12 @@ public record AccessControl(
 
     public Access of(Caller caller) {
         return new Access(this, caller, null);
+    }
+
+    /** Returns whether authentication is disabled, and not merely because a reload has set the store back. */
+    public boolean isDisabled() {
+        AuthState auth = authenticator.state(); // read twice, since a reload may end in between
+        return !auth.enabled() && !replication.roster().isSetBack() && auth == authenticator.state();
     }
 
     /** Returns whether the login that created the token of a caller may not be applied on this member yet. */

@@ -70,24 +70,23 @@ public final class Logins {
         // A pending login retains the password. The extra byte keeps a long one different from all that can be set.
         int length = Math.min(password.length(), PasswordHasher.PASSWORD_BYTES_MAX + 1);
         Bytes kept = Bytes.copyOf(password.toArray(), 0, length);
-        String address = access.address();
         SnapshotLogins local = access.snapshotLogins();
         AuthState state = auth.state();
         if (local.isDue(access.caller(), name.toUtf8())) {
-            return check(state, address, name, kept)
+            return check(state, access.address(), name, kept)
                     .thenApply(right -> local.add(randomLetters().toUtf8(), name.toUtf8(), state))
                     .thenApply(token -> new AuthenticateResponse(header.get(), token));
         }
-        return replication.reads().confirm().thenCompose(confirmed -> checkAndLogIn(address, name, kept));
+        return replication.reads().confirm().thenCompose(confirmed -> checkAndLogIn(access, name, kept));
     }
 
-    private CompletableFuture<AuthenticateResponse> checkAndLogIn(String address, Bytes name, Bytes password) {
-        AuthState state = auth.state();
-        return check(state, address, name, password)
+    private CompletableFuture<AuthenticateResponse> checkAndLogIn(Access access, Bytes name, Bytes password) {
+        AuthState state = access.state();
+        return check(state, access.address(), name, password)
                 .thenCompose(right -> replicate(name))
                 .thenCompose(response -> auth.state().revision() == state.revision()
                         ? withSignedToken(response, name, state.revision())
-                        : checkAndLogIn(address, name, password));
+                        : checkAndLogIn(access, name, password));
     }
 
     /** Fails unless the password is right. */

@@ -27,6 +27,11 @@ public interface Roster {
         return false;
     }
 
+    /** Returns whether the store has not caught up since its load, so that it may have former users and roles. */
+    default boolean isSetBack() {
+        return false;
+    }
+
     /** The members of a Raft cluster. */
     record Stored(Membership membership) implements Roster {
         @Override

@@ -90,7 +90,7 @@ public final class AuthService implements Auth {
         return reads.read(
                 true,
                 () -> {
-                    AuthState state = auth.state();
+                    AuthState state = access.state();
                     return query.apply(state, state.enabled() ? reader.get() : Identity.NONE);
                 },
                 () -> true);
@@ -113,7 +113,9 @@ public final class AuthService implements Auth {
 
     @Override
     public CompletableFuture<AuthStatusResponse> localStatus() {
-        return CompletableFuture.completedFuture(statusOf(auth.state()));
+        return access.isSetBack()
+                ? reads.confirm().thenApply(current -> statusOf(access.state()))
+                : CompletableFuture.completedFuture(statusOf(auth.state()));
     }
 
     @Override

@@ -33,7 +33,7 @@ record CallerDelegate(ServiceSet all, Caller caller) implements Delegate {
 
     /** Returns the state that permits a request, or throws the denial. */
     private AuthState check(RequestOp request) {
-        AuthState auth = control().authenticator().state();
+        AuthState auth = control().of(caller).state();
         if (auth.enabled()) {
             Identity user = control().authenticator().identify(caller);
             Access.requireUser(user);

@@ -4,6 +4,7 @@ package dev.quorate.server.service;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.model.KeyRange;
@@ -38,6 +39,9 @@ record CallerWatches(WatchHub hub, Access access, FaultHandler faults) implement
             if (access.isOpen() || request.startRevision() < 0) { // the hub refuses a negative revision
                 stream.create(request);
                 return;
+            } else if (access.isSetBack()) { // only CurrentWatchStream waits, since it keeps the order of requests
+                stream.reject(reasonOf(EtcdError.NO_LEADER.exception()));
+                return;
             }
             KeyRange range = request.range().key().isEmpty()
                     ? new KeyRange(KeyRange.FROM_KEY, request.range().end())
@@ -65,6 +69,8 @@ record CallerWatches(WatchHub hub, Access access, FaultHandler faults) implement
                 }
                 if (known.is(EtcdError.AUTH_OLD_REVISION) || known.is(EtcdError.USER_EMPTY)) {
                     return RPC_ERROR + "InvalidArgument desc = " + known.getMessage();
+                } else if (known.code() == StatusCode.UNAVAILABLE) {
+                    return RPC_ERROR + "Unavailable desc = " + known.getMessage();
                 }
             }
             return RPC_ERROR + "PermissionDenied desc = " + EtcdError.PERMISSION_DENIED.text();

@@ -11,8 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a watcher that names no revision only when the {@link LocalCopy} is current. Later requests of the stream wait
- * for it. So do later writes of the connection, or the watcher could start after them. Thread-safe.
+ * Starts a watcher that names no revision only when the {@link LocalCopy} is current, and any watcher only after a
+ * reload. Later requests of the stream wait for it. If it names no revision, so do later writes of the connection, or
+ * the watcher could start after them. Thread-safe.
  */
 final class CurrentWatchStream implements WatchStream {
     private static final CompletableFuture<Boolean> NOW = CompletableFuture.completedFuture(true);
@@ -42,9 +43,10 @@ final class CurrentWatchStream implements WatchStream {
                 + request.range().end().length()
                 + Long.BYTES * request.filters().size();
         Runnable create = () -> stream.create(request);
+        var loaded = access.isSetBack() ? access.afterLogin(() -> NOW).exceptionally(stuck -> false) : NOW;
         var unused = request.startRevision() == 0
-                ? access.inOrder(turn -> enqueue(copy.whenCurrent(() -> NOW), bytes, create))
-                : enqueue(NOW, bytes, create);
+                ? access.inOrder(turn -> enqueue(loaded.thenCompose(now -> copy.whenCurrent(() -> NOW)), bytes, create))
+                : enqueue(loaded, bytes, create);
     }
 
     @Override

@@ -184,8 +184,7 @@ public final class ServiceSet implements Services, Delegate.Source {
 
     @Override
     public Services as(Caller caller) {
-        boolean identified =
-                caller.trusted() || accessControl.authenticator().state().enabled();
+        boolean identified = caller.trusted() || !accessControl.isDisabled();
         return asStream(identified ? caller : Caller.client("", "", caller.address())); // the address orders its writes
     }
 

@@ -65,6 +65,8 @@ final class SharedEpisodes extends SharedScript {
         SIMPLE_TOKENS,
         EXPIRED_TOKENS,
         JWTS,
+        RELOADS,
+        RELOADS_WITH_JWTS,
         HINTS(2),
         CROWD(2),
         LOST_LOGIN(2),
@@ -172,6 +174,8 @@ final class SharedEpisodes extends SharedScript {
             case SIMPLE_TOKENS -> logins.restart(false);
             case EXPIRED_TOKENS -> new SharedTokens(world).expire();
             case JWTS -> logins.restart(true);
+            case RELOADS -> new SharedReloads(world).play(false);
+            case RELOADS_WITH_JWTS -> new SharedReloads(world).play(true);
             case HINTS -> new SharedHints(world).followInterests();
             case CROWD -> new SharedHints(world).renewInCrowd();
             case LOST_LOGIN -> logins.lose();

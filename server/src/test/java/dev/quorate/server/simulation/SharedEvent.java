@@ -27,5 +27,8 @@ enum SharedEvent {
     LOCK,
     JUMP,
     RAISE,
-    REPORTED_LOSS
+    REPORTED_LOSS,
+    CALL_BEFORE_AUTH_ENABLE,
+    CALL_WITH_A_FORMER_ROLE,
+    STUCK_RELOAD
 }

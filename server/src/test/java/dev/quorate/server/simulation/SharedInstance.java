@@ -12,7 +12,9 @@ import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.api.security.CertificateRules;
 import dev.quorate.api.security.PasswordHasher;
+import dev.quorate.api.security.TlsSettings;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.storage.memory.MapStorageEngine;
@@ -29,6 +31,7 @@ import dev.quorate.schema.Commands;
 import dev.quorate.schema.RevisionKeys;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.TlsConfig;
 import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.runtime.Credentials;
@@ -59,6 +62,8 @@ final class SharedInstance {
             ProblemCode.DATABASE_DIFFERS);
     private static final Map<ProblemCode, String> TEXTS =
             Stream.of(ProblemCode.values()).collect(Collectors.toMap(code -> code, ProblemCode::text));
+    private static final TlsConfig CERTIFICATE_USERS = new TlsConfig(
+            TlsSettings.NONE.withRules(new CertificateRules(true, List.of(), List.of(), false)), false, 1);
 
     final long id;
     final SharedConnection connection;
@@ -117,6 +122,7 @@ final class SharedInstance {
                 new ProblemList(clock, Metrics.NONE));
         MemberConfig config = MemberConfig.DEFAULTS
                 .withName("i" + id)
+                .withClients(clients -> clients.withTls(CERTIFICATE_USERS))
                 .withService(service -> service.withQuotaBytes(quotaBytes))
                 .withService(service -> service.withAuth(auth -> auth.withSimpleTokenTtl(world.tokenTtl)));
         SharedMember shared = SharedMember.assemble(

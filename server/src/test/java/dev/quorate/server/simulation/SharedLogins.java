@@ -47,7 +47,7 @@ final class SharedLogins extends SharedScript {
         world.pass(2 * SECOND); // as in etcd, a member ignores tokens until it has applied AuthEnable
     }
 
-    private void addAdministrator(String user) {
+    void addAdministrator(String user) {
         world.get(auth().userAdd(AuthUserAddRequest.of(user, "password")));
         world.get(auth().userGrantRole(user, "root"));
     }

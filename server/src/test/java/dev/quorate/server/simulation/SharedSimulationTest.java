@@ -44,6 +44,7 @@ final class SharedSimulationTest {
             SharedEpisodes episodes = new SharedEpisodes(seed);
             episodes.play(SharedEpisodes.Episode.DEPOSED_PRIMARY);
             episodes.play(SharedEpisodes.Episode.TURMOIL_WITH_LOSSES);
+            episodes.play(SharedEpisodes.Episode.RELOADS);
             return episodes.world.tally;
         });
     }

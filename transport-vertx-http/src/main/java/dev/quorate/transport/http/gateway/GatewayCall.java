@@ -145,7 +145,9 @@ final class GatewayCall {
                 .whenCompleteAsync(
                         (known, failure) -> {
                             boolean hasUsers = !(failure instanceof UnsupportedOperationException);
-                            if (failure != null && hasUsers) {
+                            if (failure != null && GatewayStatus.codeOf(failure) == StatusCode.UNAVAILABLE) {
+                                identified.completeExceptionally(failure); // or the call would wait a second time
+                            } else if (failure != null && hasUsers) {
                                 values.restrict(failure);
                             }
                             identified.complete(null);

@@ -87,14 +87,15 @@ public final class GatewayRoutes implements RouteSet {
             return route(request);
         }
         return settings.services()
-                .as(Caller.TRUSTED)
+                .as(Caller.client("", "", request.caller().address()))
                 .auth()
                 .localStatus()
                 .thenComposeAsync(
                         status -> status.enabled()
                                 ? CompletableFuture.completedFuture(refusedCertificate())
                                 : route(request).thenApply(reply -> reply),
-                        settings.loop());
+                        settings.loop())
+                .exceptionally(failure -> GatewayStatus.of(failure).page());
     }
 
     /**

@@ -211,6 +211,14 @@ class GatewayRoutesTest {
     }
 
     @Test
+    void startsNoCallAfterTheCheckOfItsCallerHasTimedOut() {
+        member.callerCheck = CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception());
+
+        assertThat(textOf(request("/v3/kv/put", "{\"key\":\"YQ==\"}"))).startsWith("503 ");
+        assertThat(member.received).isEmpty();
+    }
+
+    @Test
     void identifiesTheCallerBeforeItReadsTheBody() {
         limit(4_000_000, Duration.ofHours(1), Runnable::run, Runnable::run);
         member.callerCheck = new CompletableFuture<>();
