@@ -10,6 +10,7 @@ import dev.quorate.api.model.AuthenticateResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.security.PasswordHasher;
+import dev.quorate.api.security.SnapshotToken;
 import dev.quorate.api.security.TokenSigner;
 import dev.quorate.auth.AuthState;
 import dev.quorate.auth.AuthStore;
@@ -17,6 +18,7 @@ import dev.quorate.log.Logs;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.UserRecord;
 import dev.quorate.server.replication.Replication;
+import dev.quorate.server.runtime.AsyncDelays;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -34,6 +36,7 @@ import org.slf4j.Logger;
 public final class Logins {
     private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
     private static final int TOKEN_LETTERS = 16;
+    private static final long SNAPSHOT_PAUSE_MILLIS = 1000;
     private static final Logger LOG = Logs.of(Logins.class);
 
     private final AuthStore auth;
@@ -41,6 +44,7 @@ public final class Logins {
     private final PasswordChecks passwords;
     private final @Nullable TokenSigner signer;
     private final Clock clock;
+    private final AsyncDelays delays;
     private final SecureRandom random = new SecureRandom();
 
     /** @param signer signs tokens; null if the member uses simple tokens */
@@ -49,12 +53,14 @@ public final class Logins {
             Replication replication,
             PasswordChecks passwords,
             @Nullable TokenSigner signer,
-            Clock clock) {
+            Clock clock,
+            AsyncDelays delays) {
         this.auth = auth;
         this.replication = replication;
         this.passwords = passwords;
         this.signer = signer;
         this.clock = clock;
+        this.delays = delays;
     }
 
     /**
@@ -73,7 +79,10 @@ public final class Logins {
         SnapshotLogins local = access.snapshotLogins();
         AuthState state = auth.state();
         if (local.isDue(access.caller(), name.toUtf8())) {
+            // Other instances reject the token at once, so a client of several would log in in a tight loop.
+            boolean again = SnapshotToken.is(access.caller().token());
             return check(state, access.address(), name, kept)
+                    .thenCompose(right -> delays.afterMillis(again ? SNAPSHOT_PAUSE_MILLIS : 0))
                     .thenApply(right -> local.add(randomLetters().toUtf8(), name.toUtf8(), state))
                     .thenApply(token -> new AuthenticateResponse(header.get(), token));
         }

@@ -131,7 +131,7 @@ public final class ServiceSet implements Services, Delegate.Source {
     private AuthService authService(MemberState state, Headers headers, Environment environment, Access access) {
         Credentials credentials = environment.credentials();
         TokenSigner signer = credentials == null ? null : credentials.signer();
-        Logins logins = new Logins(state.auth(), replication, passwords, signer, environment.clock());
+        Logins logins = new Logins(state.auth(), replication, passwords, signer, environment.clock(), delays);
         MvccStore store = state.store();
         return new AuthService(
                 state.auth(), replication.reads(), passwords, logins, () -> headers.at(store.revision()), access);

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -48,6 +49,12 @@ final class SharedLastCopyTest {
     void acceptsNoPasswordWhileTheLogIsReplayed(boolean signed) {
         Operator operator = new Operator(new SharedEpisodes(TestSeed.VALUE, 2).world, signed);
         assertThat(operator.interruptAReload()).isFalse();
+    }
+
+    @Test
+    void pacesAClientThatAlternatesWithAHealthyInstance() {
+        Operator operator = new Operator(new SharedEpisodes(TestSeed.VALUE, 2).world, false);
+        assertThat(operator.alternateForFiveSeconds()).isBetween(2, 8);
     }
 
     private static final class Operator extends SharedScript {
@@ -140,8 +147,11 @@ final class SharedLastCopyTest {
         /** Logs in twice, as etcdctl does. */
         private String save(SharedInstance holder) {
             long start = world.nanos();
-            String token = world.get(logIn(holder, world.get(logIn(holder, "", "root", password)), "root", password));
-            world.require(saves(holder, token) && world.nanos() - start < SECOND, "root saves the last copy at once");
+            String first = world.get(logIn(holder, "", "root", password));
+            world.require(world.nanos() - start < SECOND / 2, "root's first login returns at once");
+            String token = world.get(logIn(holder, first, "root", password));
+            world.require(
+                    saves(holder, token) && world.nanos() - start < 2 * SECOND, "root saves the last copy promptly");
             tokens.add(token);
             return token;
         }
@@ -192,6 +202,25 @@ final class SharedLastCopyTest {
                             && world.fails(services.kv()
                                     .range(all.toBuilder().serializable(true).build())),
                     "the token reads no key");
+        }
+
+        /** Logs in on an instance that is cut off whenever another one rejects the token. Returns how often. */
+        int alternateForFiveSeconds() {
+            SharedInstance holder = world.instances.get(0);
+            holder.connection.cutOffUntil = Long.MAX_VALUE;
+            world.await(20, "the outage is noticed", () -> !holder.log.contact().up());
+            long end = world.nanos() + 5 * SECOND;
+            String token = "";
+            int logins = 0;
+            for (; world.nanos() < end && logins < 100; logins++) {
+                token = world.get(logIn(holder, token, "root", password));
+                Services healthy = with(world.instances.get(1), token);
+                world.require(
+                        world.failsWith(
+                                EtcdError.INVALID_AUTH_TOKEN, healthy.maintenance().status()),
+                        "no other instance knows it");
+            }
+            return logins;
         }
 
         /** Returns whether a login succeeds on a copy that a snapshot has set back, and that has not caught up. */
