@@ -52,6 +52,13 @@ final class SharedLastCopyTest {
     }
 
     @Test
+    void savesTheLastCopyIfAReloadIsStuckBeforeTheInstallation() {
+        Operator operator = new Operator(new SharedEpisodes(TestSeed.VALUE, 2).world, false);
+        operator.interruptADownload();
+        assertThat(operator.tokens).hasSize(1);
+    }
+
+    @Test
     void pacesAClientThatAlternatesWithAHealthyInstance() {
         Operator operator = new Operator(new SharedEpisodes(TestSeed.VALUE, 2).world, false);
         assertThat(operator.alternateForFiveSeconds()).isBetween(2, 8);
@@ -221,6 +228,19 @@ final class SharedLastCopyTest {
                         "no other instance knows it");
             }
             return logins;
+        }
+
+        void interruptADownload() {
+            world.pauseMillis = 40;
+            awaitSnapshots(1);
+            SharedInstance holder = any();
+            Tables backup = database.primary.backup();
+            write(holder);
+            database.restore(backup);
+            world.await(20, "the reload begins", () -> holder.log.status().leaderId() == 0);
+            holder.connection.cutOffUntil = Long.MAX_VALUE;
+            world.await(20, "the outage is noticed", () -> !holder.log.contact().up());
+            save(holder);
         }
 
         /** Returns whether a login succeeds on a copy that a snapshot has set back, and that has not caught up. */
