@@ -8,6 +8,7 @@ import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.server.access.Access;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,10 +44,11 @@ final class CurrentWatchStream implements WatchStream {
                 + request.range().end().length()
                 + Long.BYTES * request.filters().size();
         Runnable create = () -> stream.create(request);
-        var loaded = access.isSetBack() ? access.afterLogin(() -> NOW).exceptionally(stuck -> false) : NOW;
+        Supplier<CompletableFuture<Boolean>> loaded =
+                () -> access.isSetBack() ? access.afterLogin(() -> NOW).exceptionally(stuck -> false) : NOW;
         var unused = request.startRevision() == 0
-                ? access.inOrder(turn -> enqueue(loaded.thenCompose(now -> copy.whenCurrent(() -> NOW)), bytes, create))
-                : enqueue(loaded, bytes, create);
+                ? access.inOrder(turn -> enqueue(copy.whenCurrent(loaded), bytes, create))
+                : enqueue(loaded.get(), bytes, create);
     }
 
     @Override

@@ -125,14 +125,17 @@ final class SharedReloads extends SharedScript {
             return instance.member.state().auth().state();
         }
 
-        /** @param stuck whether the instance loses its database directly after the installation */
+        /** @param stuck whether the instance loses its database after the installation for longer than a call waits */
         void run(Runnable cause, boolean stuck) {
             List<Watcher> openStreams = intruders.stream().map(Watcher::new).toList();
             Watcher openStreamOfRoot = new Watcher(ROOT_CERTIFICATE);
             AuthState before = users();
             cause.run();
+            if (!stuck) { // its own query finds the cause of the reload
+                permitted.add(new Watcher(ROOT_CERTIFICATE).create(0));
+            }
             world.await(20, "a snapshot is installed", () -> users() != before);
-            instance.connection.cutOffUntil = stuck ? Long.MAX_VALUE : 0;
+            instance.connection.cutOffUntil = stuck ? Long.MAX_VALUE : world.nanos() + 2 * world.dice(2) * SECOND;
             openStreams.forEach(stream -> forbidden.add(stream.create(FUTURE_REVISION)));
             permitted.add(openStreamOfRoot.create(FUTURE_REVISION));
             call();
