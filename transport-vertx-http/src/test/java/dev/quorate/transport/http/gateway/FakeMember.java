@@ -36,6 +36,7 @@ final class FakeMember implements Watches, WatchStream {
     final List<Caller> callers = new ArrayList<>();
     CompletableFuture<PutResponse> put = CompletableFuture.failedFuture(new IllegalStateException("no response"));
     CompletableFuture<Void> callerCheck = CompletableFuture.completedFuture(null);
+    CompletableFuture<Void> reload = CompletableFuture.completedFuture(null);
     final List<Runnable> onLeaderLost = new ArrayList<>();
     boolean authEnabled;
     int watchesClosed;
@@ -60,7 +61,7 @@ final class FakeMember implements Watches, WatchStream {
                         "checkCaller",
                         none -> callerCheck,
                         "localStatus",
-                        none -> CompletableFuture.completedFuture(new AuthStatusResponse(HEADER, authEnabled, 1))));
+                        none -> reload.thenApply(done -> new AuthStatusResponse(HEADER, authEnabled, 1))));
         Services[] self = new Services[1];
         Function<Object[], Object> as = arguments -> {
             callers.add((Caller) arguments[0]);

@@ -211,6 +211,15 @@ class GatewayRoutesTest {
     }
 
     @Test
+    void isUnavailableToAClientWithACertificateWhileAReloadIsStuck() {
+        member.reload = CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception());
+
+        assertThat(textOf(request("/v3/kv/put", new SentBody(), Map.of(), Caller.client("", "certificate", "client"))))
+                .startsWith("503 ");
+        assertThat(member.callers).containsExactly(Caller.client("", "", "client"));
+    }
+
+    @Test
     void startsNoCallAfterTheCheckOfItsCallerHasTimedOut() {
         member.callerCheck = CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception());
 
