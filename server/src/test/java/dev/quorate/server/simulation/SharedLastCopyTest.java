@@ -224,7 +224,8 @@ final class SharedLastCopyTest {
                 Services healthy = with(world.instances.get(1), token);
                 world.require(
                         world.failsWith(
-                                EtcdError.INVALID_AUTH_TOKEN, healthy.maintenance().status()),
+                                EtcdError.INVALID_AUTH_TOKEN,
+                                healthy.maintenance().status()),
                         "no other instance knows it");
             }
             return logins;

@@ -68,6 +68,7 @@ final class SharedReloads extends SharedScript {
         if (signed) { // Only a loss suspends the reads, and invalidates JWTs.
             SharedInstance sleeper = any();
             sleeper.freeze(1000 * SECOND);
+            world.pass(SECOND); // so that no pending answer changes its users before the installation does
             ops = addAndDeleteOps(() -> awaitTruncation(tables().rows.lastKey()));
             new Reload(sleeper, ops).run(() -> sleeper.freeze(0), world.dice(2) == 0);
         }
@@ -205,7 +206,10 @@ final class SharedReloads extends SharedScript {
                     TIMEOUT_SECONDS,
                     "a call waits for a reload no longer than the request timeout",
                     () -> calls.stream().allMatch(CompletableFuture::isDone));
-            require(forbidden, "no caller without a permission succeeds during a reload", call -> failureOf(call) != null);
+            require(
+                    forbidden,
+                    "no caller without a permission succeeds during a reload",
+                    call -> failureOf(call) != null);
             if (world.tally.applies(SharedEvent.STUCK_RELOAD, stuck)) {
                 require(calls, "each call fails as unavailable while a reload is stuck", call -> {
                     EtcdException failure = failureOf(call);

@@ -165,7 +165,8 @@ class StuckReloadTest {
             stuck = false;
 
             assertThat(ofRoot).allSatisfy(response -> assertThat(get(response)).startsWith("200 "));
-            assertThat(anonymous).allSatisfy(response -> assertThat(get(response)).startsWith("401 "));
+            assertThat(anonymous)
+                    .allSatisfy(response -> assertThat(get(response)).startsWith("401 "));
             assertThat(get(listAlarms(channel))).isEqualTo(StatusCode.INVALID_ARGUMENT);
         }
     }
