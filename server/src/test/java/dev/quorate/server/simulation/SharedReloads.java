@@ -159,8 +159,11 @@ final class SharedReloads extends SharedScript {
             Auth auth = anonymous.auth();
             forbidden.add(auth.authenticate("ops", "password"));
             permitted.add(auth.authenticate("root", "password"));
-            permitted.add(auth.localStatus()
-                    .thenAccept(status -> world.require(status.enabled(), "authentication stays enabled", instance)));
+            permitted.add(auth.localStatus().thenAccept(status -> {
+                if (!status.enabled()) {
+                    throw EtcdError.AUTH_NOT_ENABLED.exception();
+                }
+            }));
             permitted.addAll(callsOfAdministrators(ROOT_CERTIFICATE));
             permitted.addAll(callsOfUsers(ROOT_CERTIFICATE));
             permitted.add(put(instance)); // of the embedding program

@@ -87,11 +87,11 @@ class StuckReloadTest {
                         task -> new Thread(task).start());
     }
 
-    /** Lists the alarms without a login, and without requiring a leader. */
-    private static CompletableFuture<StatusCode> listAlarms(Channel channel) {
+    /** Asks for the status without a login, and without requiring a leader. */
+    private static CompletableFuture<StatusCode> status(Channel channel) {
         CompletableFuture<StatusCode> code = new CompletableFuture<>();
         CallOptions options = new CallOptions(Map.of(), Results.PATIENCE.toNanos(), ResponseMemory.UNLIMITED);
-        channel.start(MaintenanceMethods.ALARM, options, Bytes.EMPTY, new Channel.Listener() {
+        channel.start(MaintenanceMethods.STATUS, options, Bytes.EMPTY, new Channel.Listener() {
             @Override
             public void onResponse(Bytes response) {
                 code.complete(StatusCode.OK);
@@ -127,7 +127,7 @@ class StuckReloadTest {
             get(channel.connect());
             loseAWrite(member);
 
-            CompletableFuture<StatusCode> grpc = listAlarms(channel);
+            CompletableFuture<StatusCode> grpc = status(channel);
             Map<String, CompletableFuture<String>> v3 = new LinkedHashMap<>();
             Map.of(
                             "/v3/maintenance/alarm",
@@ -167,7 +167,7 @@ class StuckReloadTest {
             assertThat(ofRoot).allSatisfy(response -> assertThat(get(response)).startsWith("200 "));
             assertThat(anonymous)
                     .allSatisfy(response -> assertThat(get(response)).startsWith("401 "));
-            assertThat(get(listAlarms(channel))).isEqualTo(StatusCode.INVALID_ARGUMENT);
+            assertThat(get(status(channel))).isEqualTo(StatusCode.INVALID_ARGUMENT);
         }
     }
 }
