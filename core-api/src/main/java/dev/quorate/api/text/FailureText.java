@@ -25,13 +25,19 @@ public final class FailureText {
     /** Netty's native transport gives the error number only in the text. ECONNREFUSED is 111, or 61 on macOS. */
     private static final Pattern NOT_REFUSED = Pattern.compile("failed with error\\(-(?!(111|61)\\))");
 
+    private static final Pattern NO_SPACE = Pattern.compile("(?i)no space left|not enough space on the disk");
+    private static final Pattern NO_QUOTA = Pattern.compile("(?i)dis[kc] quota exceeded|quota exceeded\\)?$");
+
     /** Remedies, by the English text of the system's error. The JDK has neither a type nor a number for these. */
-    private static final Map<String, String> REMEDIES = Map.of(
-            "no space left on device",
-                    "the disk is full: free space or inodes on it, but delete none of the member's files",
-            "disk quota exceeded", "the disk quota is used up: raise it, and delete none of the member's files",
-            "too many open files", "raise the limit of open files (ulimit -n)",
-            "read-only file system", "mount the volume for writing, or choose another directory");
+    private static final Map<Pattern, String> REMEDIES = Map.of(
+            NO_SPACE,
+            "the disk is full: free space or inodes on it, but delete none of the member's files",
+            NO_QUOTA,
+            "the disk quota is used up: raise it, and delete none of the member's files",
+            Pattern.compile("(?i)too many open files"),
+            "raise the limit of open files (ulimit -n)",
+            Pattern.compile("(?i)read-only file system"),
+            "mount the volume for writing, or choose another directory");
 
     private FailureText() {}
 
@@ -62,10 +68,16 @@ public final class FailureText {
     public static String withRemedy(Throwable failure) {
         String text = of(failure);
         return REMEDIES.entrySet().stream()
-                .filter(remedy -> contains(text, remedy.getKey()) && !text.contains(remedy.getValue()))
+                .filter(remedy -> remedy.getKey().matcher(text).find() && !text.contains(remedy.getValue()))
                 .map(remedy -> text + "; " + remedy.getValue())
                 .findFirst()
                 .orElse(text);
+    }
+
+    /** Returns whether the English text of a failure says that the disk is full, or that its quota is used up. */
+    public static boolean isFullDisk(Throwable failure) {
+        return Stream.of(NO_SPACE, NO_QUOTA)
+                .anyMatch(words -> words.matcher(of(failure)).find());
     }
 
     private static boolean contains(String text, String part) {

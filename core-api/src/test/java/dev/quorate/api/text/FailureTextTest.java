@@ -51,6 +51,31 @@ class FailureTextTest {
     }
 
     @Test
+    void recognizesAFullDiskOnEachSystem() {
+        for (String words : new String[] {
+            "No space left on device",
+            "There is not enough space on the disk", // Windows
+            "Disk quota exceeded",
+            "Disc quota exceeded", // macOS
+            "/data/0.wal (Quota exceeded)" // musl
+        }) {
+            Exception full = new UncheckedIOException("cannot write", new IOException(words));
+            assertThat(FailureText.withRemedy(full)).startsWith("cannot write: " + words + "; the disk ");
+            assertThat(FailureText.isFullDisk(full)).as(words).isTrue();
+        }
+    }
+
+    @Test
+    void takesNoOtherShortageForAFullDisk() {
+        assertThat(new Throwable[] {
+                    new IOException("etcdserver: prefix quota exceeded: jobs/"),
+                    new IOException("etcdserver: mvcc: database space exceeded"),
+                    new IOException("Too many open files")
+                })
+                .noneMatch(FailureText::isFullDisk);
+    }
+
+    @Test
     void describesTheClassOfAFailureWithoutMessage() {
         assertThat(FailureText.of(new IOException(null, new ClosedChannelException())))
                 .isEqualTo("closed channel");

@@ -222,7 +222,7 @@ final class BackupRestore {
     private void explain(Exception failure, Path parent) {
         if (interrupted) {
             throw new ExitException(ExitException.INTERRUPTED, "interrupted");
-        } else if (FailureText.of(failure).matches("(?is).*(no space left|not enough space|quota exceeded).*")) {
+        } else if (FailureText.isFullDisk(failure)) {
             throw new ExitException(
                     ExitException.FAILED,
                     FailureText.of(failure) + "; " + parent + " needs room for twice the store"

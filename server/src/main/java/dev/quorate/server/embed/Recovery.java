@@ -36,9 +36,8 @@ enum Recovery {
             Set.of(IOException.class, FileSystemException.class, SocketException.class);
 
     /** Other libraries have only a text. RocksDB begins it with its failed step, which no locale translates. */
-    private static final Pattern SHORTAGE =
-            Pattern.compile("(?i)no space left|not enough space on the disk|disk quota exceeded|too many open files"
-                    + "|out of memory|cannot allocate memory|while (open a file for )?appending");
+    private static final Pattern SHORTAGE = Pattern.compile(
+            "(?i)too many open files|out of memory|cannot allocate memory|while (open a file for )?appending");
 
     private static final Pattern ROCKSDB_SYNC = Pattern.compile("(?i)while f(data)?sync");
 
@@ -81,6 +80,7 @@ enum Recovery {
                 || cause instanceof DiskFullException
                 || (SYSTEM_ERRORS.contains(cause.getClass())
                         && Arrays.stream(cause.getStackTrace()).limit(1).anyMatch(Recovery::isOfJdk))
+                || FailureText.isFullDisk(cause)
                 || SHORTAGE.matcher(FailureText.of(cause)).find();
     }
 
