@@ -10,6 +10,7 @@ import dev.quorate.server.backup.BackupLocations;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.feature.MemberFeature;
+import dev.quorate.server.space.HistoryLimit;
 import dev.quorate.server.space.SpaceFeature;
 import dev.quorate.server.timeline.Lineage;
 import java.nio.file.Path;
@@ -41,7 +42,8 @@ final class Features {
             keptData = autopilot::describeCopies;
             lineage = autopilot::lineage;
         }
-        features.add(new SpaceFeature(autopilotOn, keptData));
+        var history = adapters.passed(HistoryLimit.State.class).orElseGet(HistoryLimit.State::new);
+        features.add(new SpaceFeature(autopilotOn, keptData, history));
         if (locations != null && backupsOn) {
             features.add(new BackupFeature(config, adapters, locations, lineage));
         }

@@ -11,6 +11,7 @@ import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.DirectoryLock;
 import dev.quorate.server.runtime.StartWaits;
+import dev.quorate.server.space.HistoryLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,8 +19,9 @@ import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Launches the members of one store, each after the former has closed. They share the directory's lock and what is
- * known of the database. Once a member has served, each later one continues its data or fails. Not thread-safe.
+ * Launches the members of one store, each after the former has closed. They share the directory's lock, the state of
+ * the history limit, and what is known of the database. Once a member has served, each later one continues its data or
+ * fails. Not thread-safe.
  */
 final class MemberSeries implements AutoCloseable {
     /** Launches one member. */
@@ -41,7 +43,8 @@ final class MemberSeries implements AutoCloseable {
         LogDatabase database = adapters.passed(LogDatabase.class).orElse(null);
         inDatabase = database != null;
         this.adapters = (database == null ? adapters : adapters.with(LogDatabase.class, database.pinned()))
-                .with(DirectoryLock.class, lock);
+                .with(DirectoryLock.class, lock)
+                .with(HistoryLimit.State.class, new HistoryLimit.State());
     }
 
     boolean hasAutopilot() {

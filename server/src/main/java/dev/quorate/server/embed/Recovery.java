@@ -8,6 +8,7 @@ import dev.quorate.server.app.RestartException;
 import dev.quorate.server.space.DiskFullException;
 import java.io.IOException;
 import java.io.SyncFailedException;
+import java.net.BindException;
 import java.net.SocketException;
 import java.nio.file.FileSystemException;
 import java.util.Arrays;
@@ -58,6 +59,8 @@ enum Recovery {
             return OPERATOR;
         } else if (causes.stream().anyMatch(LinkageError.class::isInstance)) {
             return NEW_PROCESS; // the JVM never retries a class, even if a shortage has kept it from loading
+        } else if (causes.stream().anyMatch(BindException.class::isInstance)) {
+            return NEW_PROCESS; // a port stays bound if a full heap has killed the thread that closes it
         } else if (Stream.concat(causes.stream(), later.stream()).anyMatch(Recovery::isFailedSync)) {
             return NEW_PROCESS;
         } else if (causes.stream().anyMatch(Recovery::isShortage)) {

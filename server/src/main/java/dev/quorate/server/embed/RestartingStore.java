@@ -49,7 +49,7 @@ final class RestartingStore {
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private final StartWaits waits = new StartWaits();
     private final ReplaceableServices services = new ReplaceableServices(); // attached and detached under this lock
-    private volatile Supplier<Store.Retention> retentions = RestartingStore::noRetention;
+    private volatile Supplier<Store.Retention> retentions = () -> new Store.Retention() {};
     private volatile Supplier<String> outage = () -> "";
     private volatile boolean closed;
     private volatile @Nullable Throwable failure; // of the latest member or launch
@@ -69,10 +69,6 @@ final class RestartingStore {
         this.series = series;
         this.nanos = nanos;
         thread.setDaemon(true);
-    }
-
-    private static Store.Retention noRetention() {
-        return new Store.Retention() {};
     }
 
     /** Starts the first member, and waits until it is ready. The store owns the series, also after a failure. */
@@ -225,7 +221,6 @@ final class RestartingStore {
             return false;
         }
         outage = () -> reason;
-        retentions = RestartingStore::noRetention;
         services.detach(error, reason);
         return true;
     }
@@ -288,7 +283,6 @@ final class RestartingStore {
             closed = true;
             if (open) {
                 outage = () -> "";
-                retentions = RestartingStore::noRetention;
             }
         }
         try {

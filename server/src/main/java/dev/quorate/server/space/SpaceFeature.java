@@ -22,14 +22,16 @@ import org.apiguardian.api.API;
 public final class SpaceFeature implements MemberFeature {
     private final boolean autopilot;
     private final Supplier<String> keptData;
+    private final HistoryLimit.State history;
     private final CompletableFuture<FeatureHost> host = new CompletableFuture<>();
     private final CompletableFuture<SpaceReclaimer> reclaimer = new CompletableFuture<>();
     private volatile BooleanSupplier ready = () -> false;
 
     /** @param keptData names the data that was set aside, and says whether it may be deleted; empty if there is none */
-    public SpaceFeature(boolean autopilot, Supplier<String> keptData) {
+    public SpaceFeature(boolean autopilot, Supplier<String> keptData, HistoryLimit.State history) {
         this.autopilot = autopilot;
         this.keptData = keptData;
+        this.history = history;
     }
 
     @Override
@@ -71,7 +73,7 @@ public final class SpaceFeature implements MemberFeature {
      * Starts the thread, unless it runs. Returns the limit of the history, if there is one. Called after the startup.
      */
     public Optional<HistoryLimit> reclaim() {
-        return reclaimer.join().start(ready, host.join().threads());
+        return reclaimer.join().start(ready, history, host.join().threads());
     }
 
     @Override

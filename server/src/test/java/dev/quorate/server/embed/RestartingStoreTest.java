@@ -14,12 +14,17 @@ import dev.quorate.Quorate;
 import dev.quorate.QuorateException;
 import dev.quorate.Subscription;
 import dev.quorate.View;
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.server.startup.ReservedPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -130,6 +135,42 @@ class RestartingStoreTest {
             assertThat(hold.isHeld()).isTrue();
             assertThat(store.get("leased")).isPresent();
         }
+    }
+
+    /** With this quota, the store is larger than a generation of its history. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "&autopilot=true"})
+    void keepsTheHistoryOfALargeStore(String settings) throws Exception {
+        try (Quorate store = open("?quota-backend-bytes=16000000&unsafe-no-fsync=true" + settings)) {
+            Stream.of("a", "b", "c").forEach(key -> store.put(key, "x".repeat(700_000)));
+            long first = store.put("k", "first");
+            for (int i = 0; i < 1100; i++) {
+                store.put("counter", "");
+            }
+            fail(store, io(FULL));
+            assertThat(store.get("k")).isPresent();
+            // The second write waits for the first check of the new member.
+            Stream.of("d", "e").forEach(key -> store.put(key, "x".repeat(100_000)));
+
+            var past =
+                    RangeRequest.of(Bytes.utf8("k")).toBuilder().revision(first).build();
+            assertThat(store.services().kv().range(past).get().count()).isOne();
+        }
+    }
+
+    @Test
+    void asksForANewProcessIfItsPortStaysBound() throws Exception {
+        CompletableFuture<String> request = new CompletableFuture<>();
+        try (ServerSocket former = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ReservedPorts ports = new ReservedPorts(false, data());
+                Quorate store = open("")) {
+            store.services().health().whenNewProcessIsNeeded(request::complete);
+            atLaunch.add(() -> ports.reserve(List.of("http://127.0.0.1:" + former.getLocalPort())));
+            fail(store, new OutOfMemoryError("Java heap space"));
+
+            assertStopped(store, "could not restart: listen tcp");
+        }
+        assertThat(request).succeedsWithin(Duration.ofSeconds(30)).asString().contains("bind");
     }
 
     @Test

@@ -42,6 +42,7 @@ import dev.quorate.server.runtime.Pools;
 import dev.quorate.server.shared.SharedMember;
 import dev.quorate.server.shared.log.SharedConsensus;
 import dev.quorate.server.simulation.SharedHistory.State;
+import dev.quorate.server.space.HistoryLimit;
 import dev.quorate.server.space.SpaceReclaimer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -134,7 +135,7 @@ final class SharedInstance {
         log = shared.log();
         member.applyParts().applier().prepend(Observer::new);
         SpaceReclaimer space = SpaceReclaimer.ofInstance(member, Volume.UNLIMITED, environment);
-        space.enable(() -> published);
+        space.enable(() -> published, new HistoryLimit.State());
         var unusedTicks =
                 timer.scheduleWithFixedDelay(() -> space.tick(clock.monotonicNanos()), 0, 250, TimeUnit.MILLISECONDS);
         log.start();

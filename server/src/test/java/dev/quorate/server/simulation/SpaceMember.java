@@ -32,6 +32,7 @@ import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.Pools;
 import dev.quorate.server.runtime.SystemClock;
+import dev.quorate.server.space.HistoryLimit;
 import dev.quorate.server.space.SpaceReclaimer;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import java.lang.reflect.InvocationHandler;
@@ -205,7 +206,7 @@ final class SpaceMember {
             reclaimer = new SpaceReclaimer(
                     member, volume, new Actions(Metrics.NONE, null), environment, received, this, () -> "");
             member.join(this, new RequestIds(new Random(settings.memberId())::nextInt));
-            reclaimer.enable(() -> true);
+            reclaimer.enable(() -> true, new HistoryLimit.State());
         }
 
         private void fail(Throwable cause) {

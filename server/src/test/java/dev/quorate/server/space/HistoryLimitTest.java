@@ -39,6 +39,16 @@ class HistoryLimitTest {
     private HistoryLimit limit = start();
 
     private HistoryLimit start() {
+        return start(new HistoryLimit.State());
+    }
+
+    /** Replaces the member inside its process. */
+    private void restart() {
+        limit.close();
+        limit = start(limit.state);
+    }
+
+    private HistoryLimit start(HistoryLimit.State state) {
         HistoryLimit.Host host = new HistoryLimit.Host() {
             @Override
             public boolean isAlone() {
@@ -70,7 +80,12 @@ class HistoryLimitTest {
             public void compacted(long done, String reason) {}
         };
         return new HistoryLimit(
-                fake(Kv.class, this::compact), fake(Maintenance.class, none -> status()), () -> nanos, keys, host);
+                fake(Kv.class, this::compact),
+                fake(Maintenance.class, none -> status()),
+                () -> nanos,
+                keys,
+                host,
+                state);
     }
 
     private static <T> T fake(Class<T> port, Function<Object[], Object> answer) {
@@ -110,7 +125,7 @@ class HistoryLimitTest {
     private Store.Retention openList() {
         write(0, 0);
         write(10, 0);
-        Store.Retention list = limit.retain();
+        Store.Retention list = limit.state.retain();
         write(49_990, 0);
         write(50_000, 0);
         assertThat(write(50_000, 0)).isEqualTo(11);
@@ -251,6 +266,49 @@ class HistoryLimitTest {
             write(20_000, 0);
             assertThat(revision - compacted).isBetween(Math.min(revision, 50_000), 150_000L);
         }
+    }
+
+    /** The writes end generations by their count or by their size. */
+    @ParameterizedTest
+    @CsvSource({
+        "true, false, 7000, 0",
+        "true, false, 700, 9",
+        "false, false, 7000, 0",
+        "false, false, 700, 9",
+        "false, true, 7000, 0",
+        "false, true, 700, 9"
+    })
+    void compactsAsWithoutTheRestartsInsideAProcess(boolean single, boolean database, long revisions, long mib) {
+        HistoryLimitTest steady = new HistoryLimitTest();
+        for (HistoryLimitTest each : List.of(this, steady)) {
+            each.alone = single;
+            each.shortLived = database;
+            each.write(0, 0);
+        }
+        for (int i = 0; i < 50; i++) {
+            restart();
+            assertThat(write(1, 0)).isEqualTo(steady.write(1, 0));
+            assertThat(write(revisions, mib * MIB)).isEqualTo(steady.write(revisions, mib * MIB));
+        }
+        assertThat(compacted).isGreaterThan(revision / 2);
+    }
+
+    @Test
+    void keepsTheRevisionOfAListThroughARestart() {
+        Store.Retention list = openList();
+        restart();
+        assertThat(write(50_000, 0)).isEqualTo(11);
+        list.release();
+        assertThat(pass(0)).isEqualTo(150_001);
+    }
+
+    @Test
+    void forgetsItsGenerationsAfterARejoinAtALowerRevision() {
+        openList().release();
+        restart();
+        revision = 20;
+        assertThat(write(1, 0)).isEqualTo(11);
+        assertThat(write(50_000, 0)).isEqualTo(21);
     }
 
     @Test
