@@ -14,9 +14,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.springframework.boot.availability.AvailabilityChangeEvent;
-import org.springframework.boot.availability.LivenessState;
-import org.springframework.context.ApplicationEventPublisher;
 
 /** Checks a store with a linearizable read, which needs a leader and a majority. */
 final class HealthProbe {
@@ -45,20 +42,8 @@ final class HealthProbe {
                             one.since().toString()))
                     .toList();
             return problems.isEmpty() ? Map.of() : Map.of("problems", problems);
-        } catch (EtcdException | IllegalStateException | UnsupportedOperationException e) {
-            return Map.of(); // the store is remote, or has stopped, which the read reports
-        }
-    }
-
-    /** Breaks the liveness state when an embedded store has stopped for a cause that a new process may overcome. */
-    static void reportLiveness(Quorate store, ApplicationEventPublisher events) {
-        try {
-            store.services()
-                    .health()
-                    .whenNewProcessIsNeeded(
-                            reason -> AvailabilityChangeEvent.publish(events, reason, LivenessState.BROKEN));
-        } catch (EtcdException | IllegalStateException | UnsupportedOperationException ignored) {
-            // The store is remote or closed.
+        } catch (RuntimeException e) {
+            return Map.of(); // the store is remote, or is not open, which the read reports
         }
     }
 
@@ -86,8 +71,8 @@ final class HealthProbe {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.of("the check was interrupted");
-        } catch (IllegalStateException closed) {
-            return Optional.of(closed.toString());
+        } catch (RuntimeException notOpen) {
+            return Optional.of(notOpen.toString());
         }
     }
 }

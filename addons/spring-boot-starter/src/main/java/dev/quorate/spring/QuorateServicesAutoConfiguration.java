@@ -5,20 +5,28 @@ import dev.quorate.NamedLocks;
 import dev.quorate.Quorate;
 import dev.quorate.Subscription;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
-import org.springframework.beans.factory.ObjectProvider;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Adds health reports and a lock registry to the bean {@link Quorate}, also to one of the application. */
@@ -39,15 +47,45 @@ public final class QuorateServicesAutoConfiguration {
         return LazyInitializationExcludeFilter.forBeanTypes(Subscription.class);
     }
 
-    /** Waits until the application is ready, because Spring Boot sets the liveness to {@code CORRECT} before that. */
     @Bean
-    ApplicationListener<ApplicationReadyEvent> quorateLiveness(
-            ObjectProvider<Quorate> store, ApplicationContext context) {
-        return ready -> {
+    static Liveness quorateLiveness(ConfigurableApplicationContext context) {
+        return new Liveness(context, new CompletableFuture<>());
+    }
+
+    /** Breaks the liveness state when an embedded store needs a new process. Creates no store. */
+    record Liveness(ConfigurableApplicationContext context, CompletableFuture<String> broken)
+            implements BeanPostProcessor, ApplicationListener<ApplicationReadyEvent> {
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+            observe(bean);
+            return bean;
+        }
+
+        /** Spring Boot sets the liveness to {@code CORRECT} before this event. */
+        @Override
+        public void onApplicationEvent(ApplicationReadyEvent ready) {
             if (context.equals(ready.getApplicationContext())) {
-                HealthProbe.reportLiveness(store.getObject(), context);
+                // Singletons that were registered by hand, and those of a parent context, are not post-processed.
+                BeanFactory next = context.getBeanFactory();
+                while (next instanceof ConfigurableBeanFactory beans) {
+                    Stream.of(beans.getSingletonNames()).forEach(name -> observe(beans.getSingleton(name)));
+                    next = beans.getParentBeanFactory();
+                }
+                var unused =
+                        broken.thenAccept(why -> AvailabilityChangeEvent.publish(context, why, LivenessState.BROKEN));
             }
-        };
+        }
+
+        /** Skips a mock, because a call would fail a test's {@code verifyNoInteractions}. */
+        private void observe(@Nullable Object bean) {
+            if (bean instanceof Quorate store && !store.getClass().getName().contains("$MockitoMock$")) {
+                try {
+                    store.services().health().whenNewProcessIsNeeded(broken::complete);
+                } catch (RuntimeException ignored) {
+                    // The store is remote, closed or a stub.
+                }
+            }
+        }
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -70,7 +108,7 @@ public final class QuorateServicesAutoConfiguration {
     static class WithHealthOfBoot3 {
         @Bean
         @ConditionalOnMissingBean(name = "quorateHealthIndicator")
-        org.springframework.boot.actuate.health.HealthIndicator quorateHealthIndicator(Quorate store) {
+        org.springframework.boot.actuate.health.HealthIndicator quorateHealthIndicator(@Lazy Quorate store) {
             return () -> HealthProbe.problem(store)
                     .map(problem -> org.springframework.boot.actuate.health.Health.down()
                             .withDetail("error", problem))
@@ -86,7 +124,7 @@ public final class QuorateServicesAutoConfiguration {
     static class WithHealthOfBoot4 {
         @Bean
         @ConditionalOnMissingBean(name = "quorateHealthIndicator")
-        org.springframework.boot.health.contributor.HealthIndicator quorateHealthIndicator(Quorate store) {
+        org.springframework.boot.health.contributor.HealthIndicator quorateHealthIndicator(@Lazy Quorate store) {
             return () -> HealthProbe.problem(store)
                     .map(problem -> org.springframework.boot.health.contributor.Health.down()
                             .withDetail("error", problem))

@@ -7,13 +7,19 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.Entry;
 import dev.quorate.Quorate;
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.log.postgres.TestPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,12 +27,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.cglib.proxy.Enhancer;
+import org.springframework.cglib.proxy.InvocationHandler;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.io.DefaultResourceLoader;
 
 /** The member fails when it reports the duration of an apply. */
 @Tag("slow")
@@ -43,15 +57,32 @@ class LivenessTest {
     }
 
     private static ConfigurableApplicationContext run(Quorate store) {
-        return new SpringApplicationBuilder(
-                        ApplicationAvailabilityAutoConfiguration.class, QuorateServicesAutoConfiguration.class)
-                .web(WebApplicationType.NONE)
+        return application()
                 .initializers(context -> context.getBeanFactory().registerSingleton("store", store))
                 .run();
     }
 
+    private static ConfigurableApplicationContext runLazily(Supplier<Quorate> store) {
+        return application()
+                .lazyInitialization(true)
+                .initializers(context -> ((GenericApplicationContext) context).registerBean(Quorate.class, store))
+                .run();
+    }
+
+    private static SpringApplicationBuilder application(Class<?>... first) {
+        return new SpringApplicationBuilder(first)
+                .sources(ApplicationAvailabilityAutoConfiguration.class, QuorateServicesAutoConfiguration.class)
+                .resourceLoader(new DefaultResourceLoader(new FilteredClassLoader("org.springframework.boot.health")))
+                .web(WebApplicationType.NONE);
+    }
+
     private static LivenessState liveness(ApplicationContext context) {
         return context.getBean(ApplicationAvailability.class).getLivenessState();
+    }
+
+    private static boolean leads(Quorate store) {
+        var status = store.services().maintenance().status().join();
+        return status.leader() == status.header().memberId();
     }
 
     private void fail(Quorate store, Error fault) {
@@ -74,12 +105,76 @@ class LivenessTest {
     }
 
     @Test
+    void reportsForALazyStoreOnceTheApplicationHasOpenedIt(@TempDir Path data) throws Exception {
+        try (ConfigurableApplicationContext context = runLazily(() -> open("file:" + data.resolve("store")))) {
+            assertThat(data).isEmptyDirectory();
+
+            fail(context.getBean(Quorate.class), new NoClassDefFoundError("Could not initialize class A"));
+
+            Conditions.await(() -> liveness(context) == LivenessState.BROKEN);
+        }
+    }
+
+    /** Actuator creates all health indicators at startup, also with lazy initialization. */
+    @Test
+    void reportsALazyStoreThatCannotOpenAsDown() {
+        try (ConfigurableApplicationContext context = application(QuorateAutoConfiguration.class)
+                .lazyInitialization(true)
+                .run("--quorate.url=unknown:")) {
+            Health health = context.getBean(HealthIndicator.class).health();
+
+            assertThat(health.getStatus()).isEqualTo(Status.DOWN);
+            assertThat(health.getDetails().get("error")).asString().contains("must start with mem:");
+            assertThat(liveness(context)).isEqualTo(LivenessState.CORRECT);
+        }
+    }
+
+    /** Each method of the stub returns null. The second class has the name that Mockito gives its mocks. */
+    @ParameterizedTest
+    @CsvSource({"Stub, true", "Quorate$MockitoMock$1, false"})
+    void startsWithAMockedStore(String name, boolean mayBeCalled) {
+        List<String> calls = new CopyOnWriteArrayList<>();
+        Enhancer stubs = new Enhancer();
+        stubs.setInterfaces(new Class<?>[] {Quorate.class});
+        stubs.setContextClass(LivenessTest.class);
+        stubs.setNamingPolicy((prefix, source, key, taken) -> "dev.quorate.spring." + name);
+        stubs.setUseCache(false);
+        stubs.setCallback((InvocationHandler) (self, method, arguments) -> {
+            calls.add(method.getName());
+            return null;
+        });
+        try (ConfigurableApplicationContext context = run((Quorate) stubs.create())) {
+            assertThat(liveness(context)).isEqualTo(LivenessState.CORRECT);
+            assertThat(calls).allMatch(call -> mayBeCalled);
+        }
+    }
+
+    @Test
     void restartsOnItsDatabase() {
         try (Quorate store = open(TestPostgres.shared().createDatabase().url())) {
             long before = store.put("k", "kept");
             fail(store, new OutOfMemoryError("Java heap space"));
             assertThat(store.get("k").map(Entry::text)).contains("kept");
             assertThat(store.put("k", "again")).isGreaterThan(before);
+        }
+    }
+
+    /** With this quota, each series of large writes ends one generation of the history. */
+    @Test
+    void keepsTheHistoryInItsDatabaseThroughARestart() throws Exception {
+        String url = TestPostgres.shared().createDatabase().url();
+        try (Quorate store = open(url + (url.contains("?") ? "&" : "?") + "quota-backend-bytes=16000000")) {
+            IntStream.range(0, 22).forEach(i -> store.put("a" + i, "x".repeat(100_000)));
+            long first = store.put("k", "first");
+            store.put("k", "second");
+            fail(store, new OutOfMemoryError("Java heap space"));
+            assertThat(store.get("k")).isPresent();
+            Conditions.await(() -> leads(store));
+            IntStream.range(0, 20).forEach(i -> store.put("b" + i, "x".repeat(100_000)));
+
+            var past =
+                    RangeRequest.of(Bytes.utf8("k")).toBuilder().revision(first).build();
+            assertThat(store.services().kv().range(past).get().count()).isOne();
         }
     }
 
