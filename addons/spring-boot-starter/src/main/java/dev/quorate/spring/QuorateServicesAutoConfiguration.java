@@ -26,7 +26,6 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Adds health reports and a lock registry to the bean {@link Quorate}, also to one of the application. */
@@ -108,7 +107,7 @@ public final class QuorateServicesAutoConfiguration {
     static class WithHealthOfBoot3 {
         @Bean
         @ConditionalOnMissingBean(name = "quorateHealthIndicator")
-        org.springframework.boot.actuate.health.HealthIndicator quorateHealthIndicator(@Lazy Quorate store) {
+        org.springframework.boot.actuate.health.HealthIndicator quorateHealthIndicator(Quorate store) {
             return () -> HealthProbe.problem(store)
                     .map(problem -> org.springframework.boot.actuate.health.Health.down()
                             .withDetail("error", problem))
@@ -124,7 +123,7 @@ public final class QuorateServicesAutoConfiguration {
     static class WithHealthOfBoot4 {
         @Bean
         @ConditionalOnMissingBean(name = "quorateHealthIndicator")
-        org.springframework.boot.health.contributor.HealthIndicator quorateHealthIndicator(@Lazy Quorate store) {
+        org.springframework.boot.health.contributor.HealthIndicator quorateHealthIndicator(Quorate store) {
             return () -> HealthProbe.problem(store)
                     .map(problem -> org.springframework.boot.health.contributor.Health.down()
                             .withDetail("error", problem))

@@ -27,9 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
@@ -69,9 +66,9 @@ class LivenessTest {
                 .run();
     }
 
-    private static SpringApplicationBuilder application(Class<?>... first) {
-        return new SpringApplicationBuilder(first)
-                .sources(ApplicationAvailabilityAutoConfiguration.class, QuorateServicesAutoConfiguration.class)
+    private static SpringApplicationBuilder application() {
+        return new SpringApplicationBuilder(
+                        ApplicationAvailabilityAutoConfiguration.class, QuorateServicesAutoConfiguration.class)
                 .resourceLoader(new DefaultResourceLoader(new FilteredClassLoader("org.springframework.boot.health")))
                 .web(WebApplicationType.NONE);
     }
@@ -112,20 +109,6 @@ class LivenessTest {
             fail(context.getBean(Quorate.class), new NoClassDefFoundError("Could not initialize class A"));
 
             Conditions.await(() -> liveness(context) == LivenessState.BROKEN);
-        }
-    }
-
-    /** Actuator creates all health indicators at startup, also with lazy initialization. */
-    @Test
-    void reportsALazyStoreThatCannotOpenAsDown() {
-        try (ConfigurableApplicationContext context = application(QuorateAutoConfiguration.class)
-                .lazyInitialization(true)
-                .run("--quorate.url=unknown:")) {
-            Health health = context.getBean(HealthIndicator.class).health();
-
-            assertThat(health.getStatus()).isEqualTo(Status.DOWN);
-            assertThat(health.getDetails().get("error")).asString().contains("must start with mem:");
-            assertThat(liveness(context)).isEqualTo(LivenessState.CORRECT);
         }
     }
 
