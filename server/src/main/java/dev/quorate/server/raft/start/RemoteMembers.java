@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.platform.Clock;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
@@ -24,6 +25,7 @@ import dev.quorate.server.corruption.MemberHashes;
 import dev.quorate.server.corruption.PeerHash;
 import dev.quorate.server.runtime.Hosting;
 import dev.quorate.server.runtime.StartWaits;
+import dev.quorate.server.runtime.SystemClock;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -50,6 +52,10 @@ final class RemoteMembers {
     /** Timeout for members that have to run. */
     static final long REQUIRED_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** A member rejects a certificate after this time if DNS is slow. It may accept the next attempt. */
+    private static final long SLOW_FAILURE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final Clock CLOCK = new SystemClock();
     private static final Logger LOG = Logs.of(RemoteMembers.class);
     private static final ServerVersion MIN_CLUSTER_VERSION = new ServerVersion(3, 0, 0);
     private static final ServerVersion MAX_CLUSTER_VERSION = new ServerVersion(3, 7, 0);
@@ -239,6 +245,7 @@ final class RemoteMembers {
         if (transport == null) {
             return Optional.empty();
         }
+        long startNanos = CLOCK.monotonicNanos();
         try {
             return Optional.of(await(transport
                     .ask(url, name, Bytes.EMPTY, tls, sockets, timeoutNanos)
@@ -250,7 +257,9 @@ final class RemoteMembers {
                     .addKeyValue("asked-for", name)
                     .addKeyValue("error", FailureText.of(EtcdException.causeOf(e)))
                     .log("failed to reach the peer URL");
-            return Optional.empty();
+            long tookNanos = CLOCK.monotonicNanos() - startNanos;
+            boolean retries = tls != null && Math.min(tookNanos, timeoutNanos - tookNanos) >= SLOW_FAILURE_NANOS;
+            return retries ? ask(url, name, timeoutNanos - tookNanos) : Optional.empty();
         }
     }
 
