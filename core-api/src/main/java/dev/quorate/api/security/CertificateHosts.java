@@ -8,6 +8,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 
@@ -28,11 +29,9 @@ public record CertificateHosts(List<String> names, List<InetAddress> addresses) 
     /** Looks up names and addresses. May block. */
     @API(status = API.Status.INTERNAL)
     public interface Resolver {
-        /** Returns the names of an address, without a trailing dot; empty if there are none. */
-        List<String> namesOf(InetAddress address);
-
-        /** Returns the addresses of a name; empty if there are none. */
-        List<InetAddress> addressesOf(String name);
+        /** Returns whether a name of an address is accepted: a reverse lookup's, or a candidate that resolves to it. */
+        boolean hasName(InetAddress address, List<String> candidates, Predicate<String> accepted)
+                throws CertificateException;
     }
 
     public static CertificateHosts of(X509Certificate certificate) throws CertificateException {
@@ -122,18 +121,12 @@ public record CertificateHosts(List<String> names, List<InetAddress> addresses) 
         if (names.isEmpty()) {
             throw new CertificateException("x509: certificate is valid for " + addressList() + ", not " + host);
         }
-        for (String name : names) {
-            if (!name.startsWith("*.") && resolver.addressesOf(name).contains(address)) {
-                return;
-            }
+        List<String> exact =
+                names.stream().filter(name -> !name.startsWith("*.")).toList();
+        Predicate<String> accepted = found -> exact.contains(found)
+                || names.stream().anyMatch(name -> name.startsWith("*.") && found.endsWith(name.substring(1)));
+        if (!resolver.hasName(address, exact, accepted)) {
+            throw new CertificateException("tls: \"" + host + "\" does not match any of DNSNames " + names);
         }
-        for (String found : resolver.namesOf(address)) {
-            for (String name : names) {
-                if (name.startsWith("*.") ? found.endsWith(name.substring(1)) : found.equals(name)) {
-                    return;
-                }
-            }
-        }
-        throw new CertificateException("tls: \"" + host + "\" does not match any of DNSNames " + names);
     }
 }

@@ -15,20 +15,18 @@ import org.junit.jupiter.api.Test;
 /** The expected results were compared with the peer port of etcd 3.7.1. */
 class CertificateHostsTest {
     /** DNS in which an address has several names, and one of them resolves to nothing. */
-    private static final class Names implements CertificateHosts.Resolver {
-        private final Map<String, List<String>> names =
-                Map.of("10.0.0.1", List.of("etcd-0.clients.example", "etcd-0.peers.example"));
-        private final Map<String, List<InetAddress>> addresses = Map.of("one.example", List.of(address("10.0.0.1")));
-
-        @Override
-        public List<String> namesOf(InetAddress address) {
-            return names.getOrDefault(address.getHostAddress(), List.of());
-        }
-
-        @Override
-        public List<InetAddress> addressesOf(String name) {
-            return addresses.getOrDefault(name, List.of());
-        }
+    private static CertificateHosts.Resolver dns() {
+        Map<String, List<String>> answers = Map.of(
+                SystemResolver.FIRST_NAME,
+                List.of("etcd-0.clients.example"),
+                SystemResolver.ALL_NAMES,
+                List.of("etcd-0.clients.example", "etcd-0.peers.example"),
+                "one.example",
+                List.of("one.example"));
+        return new SystemResolver(
+                (client, query) ->
+                        client.equals(address("10.0.0.1")) ? answers.getOrDefault(query, List.of()) : List.of(),
+                60_000);
     }
 
     private static InetAddress address(String literal) {
@@ -51,11 +49,11 @@ class CertificateHostsTest {
     }
 
     private static void admits(String client, String... hosts) {
-        assertThatCode(() -> hosts(hosts).checkClient(client, new Names())).doesNotThrowAnyException();
+        assertThatCode(() -> hosts(hosts).checkClient(client, dns())).doesNotThrowAnyException();
     }
 
     private static void rejects(String client, String message, String... hosts) {
-        assertThatThrownBy(() -> hosts(hosts).checkClient(client, new Names())).hasMessage(message);
+        assertThatThrownBy(() -> hosts(hosts).checkClient(client, dns())).hasMessage(message);
     }
 
     @Test
