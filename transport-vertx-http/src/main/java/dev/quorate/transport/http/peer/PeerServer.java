@@ -100,8 +100,8 @@ final class PeerServer {
         } else if (path.equals(SNAPSHOT_PATH) || path.equals(AGREED_SNAPSHOT_PATH)) {
             serveSnapshot(request);
         } else if (path.equals("/raft/probing")) {
-            PeerResponses.body(
-                    request.response(),
+            PeerResponses.body( // the connection outlives a late probe, because a new one may need DNS
+                    request.response().putHeader("Keep-Alive", "timeout=30"),
                     "text/plain; charset=utf-8",
                     Bytes.utf8("{\"OK\":true,\"Now\":\""
                             + DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC))

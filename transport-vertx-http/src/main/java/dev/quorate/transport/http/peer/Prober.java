@@ -21,7 +21,7 @@ import org.slf4j.Logger;
  */
 final class Prober {
     private static final Logger LOG = Logs.of(Prober.class);
-    private static final long INTERVAL_MILLIS = 4_000; // as in etcd: shorter than the idle timeout of connections
+    private static final long INTERVAL_MILLIS = (PeerNetwork.KEEP_ALIVE_SECONDS - 1) * 1_000L; // reuses its connection
     private static final long RESPONSE_MILLIS_MAX = 5_000;
     private static final Pattern NOW = Pattern.compile("\"Now\":\"([^\"]+)\"");
 
