@@ -137,10 +137,10 @@ public final class Logging {
     private static OutputStreamAppender<ILoggingEvent> appender(
             LoggerContext context, String output, boolean console, LogRotation.@Nullable Limits rotation) {
         OutputStreamAppender<ILoggingEvent> appender;
-        if (List.of("default", "stdout", "stderr", "systemd/journal").contains(output)) {
+        if (output.matches("default|systemd/journal|(/dev/)?std(out|err)")) {
             // systemd forwards the standard error of a unit to the journal.
-            ConsoleAppender<ILoggingEvent> stream = new ConsoleAppender<>();
-            stream.setTarget(output.equals("stdout") ? "System.out" : "System.err");
+            ConsoleAppender<ILoggingEvent> stream = new PipeAppender();
+            stream.setTarget(output.endsWith("stdout") ? "System.out" : "System.err");
             appender = stream;
         } else {
             checkWritable(output);
