@@ -7,6 +7,7 @@ import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.tests.harness.NamespaceNetwork;
 import dev.quorate.tests.harness.Network;
+import dev.quorate.tests.harness.OutsideServices;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
@@ -52,6 +53,7 @@ final class Cluster implements AutoCloseable {
     private int issues;
     private @Nullable Bucket bucket;
     private @Nullable Databases databases;
+    private @Nullable OutsideServices dns;
 
     Cluster(Scenario scenario, Path work) throws IOException, InterruptedException {
         this.scenario = scenario;
@@ -73,6 +75,9 @@ final class Cluster implements AutoCloseable {
         authority.write(authorityFile().getFileName().toString());
         issueCertificates();
         Files.writeString(work.resolve("quotas"), "reject prefix " + JavaClients.ROOT + "flood/ keys=20\nend\n");
+        if (!scenario.peerNames.equals("none")) {
+            dns = new OutsideServices(network, instances().size(), work.resolve("dns"));
+        }
         if (scenario.bucket) {
             bucket = new Bucket(network, scenario.members + 1, work.resolve("bucket"));
             environment.putAll(bucket.environment);
@@ -119,6 +124,11 @@ final class Cluster implements AutoCloseable {
         return Optional.ofNullable(databases);
     }
 
+    /** Returns the name servers, if the members know each other by name. */
+    Optional<OutsideServices> dns() {
+        return Optional.ofNullable(dns);
+    }
+
     Path logs() {
         return work.resolve("logs");
     }
@@ -139,6 +149,14 @@ final class Cluster implements AutoCloseable {
             issue(
                     instance.name,
                     CertificateSpec.named(instance.name).names(name).addresses(network.host(instance.number)));
+            if (!scenario.peerNames.equals("none")) {
+                String host = scenario.peerNames.equals("exact")
+                        ? OutsideServices.nameOf(instance.number)
+                        : OutsideServices.WILDCARD;
+                issue(
+                        instance.name + "-peer",
+                        CertificateSpec.named(instance.name).names(host));
+            }
         }
         issue("client", CertificateSpec.named("client"));
         return name;
@@ -175,8 +193,9 @@ final class Cluster implements AutoCloseable {
                 "--election-timeout=" + scenario.electionMillis,
                 "--heartbeat-interval=" + scenario.electionMillis / 10));
         for (String side : scenario.mtls ? List.of("--", "--peer-") : List.<String>of()) {
-            flags.add(side + "cert-file=" + identity(member.name));
-            flags.add(side + "key-file=" + identity(member.name));
+            Path identity = identity(member.name + (dns != null && side.equals("--peer-") ? "-peer" : ""));
+            flags.add(side + "cert-file=" + identity);
+            flags.add(side + "key-file=" + identity);
             flags.add(side + "trusted-ca-file=" + authorityFile());
             flags.add(side + "client-cert-auth");
         }
@@ -316,6 +335,7 @@ final class Cluster implements AutoCloseable {
         instances().forEach(Instance::close);
         bucket().ifPresent(Bucket::close);
         databases().ifPresent(Databases::close);
+        dns().ifPresent(OutsideServices::close);
         network.close();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.tests.client.Relay;
+import dev.quorate.tests.harness.OutsideServices;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerProcess;
 import java.io.IOException;
@@ -89,6 +90,16 @@ record Faults(Cluster cluster, History history, SplittableRandom random) {
             hold(cut ? 12_000 : 1);
         }
         end("bucket outage", from);
+    }
+
+    /** Lets the name servers of all members drop each query, sometimes for longer than a lookup waits. */
+    void silentDns() throws IOException {
+        OutsideServices dns = cluster.dns().orElseThrow();
+        double from = begin("silent DNS");
+        dns.silenceDns();
+        hold(16_000);
+        dns.answerAfter(Duration.ZERO);
+        end("silent DNS", from);
     }
 
     /** Pauses, kills or fills the disk of a member, or kills all members. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.tests.harness.Disk;
 import dev.quorate.tests.harness.FileTrees;
+import dev.quorate.tests.harness.OutsideServices;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** One machine, with its network namespace, its disk and the member on it. Starts and stops need its {@link #lock}. */
 final class Instance implements AutoCloseable {
     static final int CLIENT_PORT = 2379;
+    private static final int PEER_PORT = 2380;
     private static final int TERMINATED = 143;
 
     /** A member that joins exits if it reaches no peer that knows it, or if the autopilot has found it unreachable. */
@@ -62,7 +64,9 @@ final class Instance implements AutoCloseable {
     }
 
     String peerUrl() {
-        return url(2380);
+        return cluster.dns().isPresent()
+                ? "https://" + OutsideServices.nameOf(number) + ":" + PEER_PORT
+                : url(PEER_PORT);
     }
 
     private String url(int port) {
@@ -93,7 +97,7 @@ final class Instance implements AutoCloseable {
             command.without("listen-peer-urls")
                     .javaOptions("-XX:TieredStopAtLevel=1 -Dquorate.database.snapshot-bytes=262144");
         } else {
-            command.member(name, peerUrl());
+            command.member(name, peerUrl()).listenToPeers(url(PEER_PORT));
         }
         if (engine.equals("memory")) {
             command.without("data-dir");
@@ -105,6 +109,7 @@ final class Instance implements AutoCloseable {
                 .javaOptions("-Xmx" + heap + resident)
                 .process(builder -> {
                     builder.environment().putAll(cluster.environment);
+                    cluster.dns().ifPresent(dns -> builder.command().addAll(0, dns.commandPrefix(number)));
                     builder.command().addAll(0, disk.commandPrefix());
                     builder.command().addAll(0, cluster.network.commandPrefix(number));
                 })

@@ -52,6 +52,13 @@ final class Scenario {
     final boolean autopilot;
     final boolean auth;
     final boolean mtls;
+
+    /**
+     * The names in the peer certificates: {@code exact}, {@code wildcard}, or {@code none} for addresses. With names,
+     * the peer URLs have them too, and DNS falls silent in the storms.
+     */
+    final String peerNames;
+
     final boolean bucket;
     final boolean quotas;
     final boolean autoCompaction;
@@ -97,6 +104,8 @@ final class Scenario {
         databaseFaults = postgres && !ageing ? choose("database-faults", "all failovers disaster tasks", "all") : "";
         administered = List.of("all", "tasks").contains(databaseFaults);
         repack = administered && flag("repack", "true false");
+        peerNames =
+                postgres ? "none" : draw("peer-names", mtls && from.equals("quorate") ? "none exact wildcard" : "none");
         if (!given.isEmpty()) {
             throw new IllegalArgumentException("unknown settings " + given.keySet() + "; a valid list is: " + text);
         }

@@ -226,6 +226,9 @@ final class Soak {
             if (scenario.bucket) {
                 add("outages", 25_000, new Faults(cluster, history, scenario.random("bucket"))::bucketOutage);
             }
+            if (cluster.dns().isPresent()) {
+                add("silences", 15_000, new Faults(cluster, history, scenario.random("dns"))::silentDns);
+            }
         }
 
         private void add(String name, int pauseMillisMax, Action action) {

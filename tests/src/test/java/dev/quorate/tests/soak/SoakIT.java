@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("alone") // uses network namespaces, and fills the CPU
 class SoakIT {
     private static final String SETTINGS = "members=3 from=quorate engine=mixed transport=http autopilot=true auth=true"
-            + " mtls=true bucket=true quotas=true auto-compaction=false heap=128 election-timeout=1000";
+            + " mtls=true bucket=true quotas=true auto-compaction=false heap=128 election-timeout=1000"
+            + " peer-names=none";
 
     @Test
     void keepsItsGuaranteesUnderOverlappingFaults(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path work)

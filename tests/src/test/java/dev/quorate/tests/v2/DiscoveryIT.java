@@ -3,6 +3,7 @@ package dev.quorate.tests.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.tests.harness.ClusterProcess;
 import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
@@ -64,8 +65,23 @@ class DiscoveryIT {
         }
     }
 
+    private interface Check {
+        void run(List<ServerProcess> members) throws IOException, InterruptedException;
+    }
+
     private static void assertFormCluster(
             Path program, List<Candidate> candidates, List<String> flags, Map<String, String> variables, String folder)
+            throws IOException, InterruptedException {
+        assertFormCluster(program, candidates, flags, variables, folder, members -> {});
+    }
+
+    private static void assertFormCluster(
+            Path program,
+            List<Candidate> candidates,
+            List<String> flags,
+            Map<String, String> variables,
+            String folder,
+            Check then)
             throws IOException, InterruptedException {
         List<ServerProcess> members = new ArrayList<>();
         try {
@@ -86,6 +102,7 @@ class DiscoveryIT {
                     .as(list.err())
                     .hasSize(candidates.size())
                     .allMatch(line -> line.contains("started"));
+            then.run(members);
         } finally {
             members.forEach(ServerProcess::kill);
         }
@@ -128,10 +145,24 @@ class DiscoveryIT {
     }
 
     @Test
-    void formsClusterThroughV3Registry() throws IOException, InterruptedException {
+    void formsClusterThroughV3RegistryAndThenNeedsItNoMore() throws IOException, InterruptedException {
         service.send("PUT /v2/keys/_etcd/registry/token3/_config/size value=3").join();
         List<String> flags = List.of("--discovery-token=token3", "--discovery-endpoints=" + service.endpoint());
-        assertFormCluster(TestPrograms.quorate(), Candidate.three(), flags, Map.of(), "v3");
+        List<Candidate> candidates = Candidate.three();
+        assertFormCluster(TestPrograms.quorate(), candidates, flags, Map.of(), "v3", members -> {
+            service.signal("STOP"); // the kernel still accepts its connections
+            try {
+                members.get(0).kill();
+                Path folder = work.resolve("v3").resolve(candidates.get(0).name());
+                members.set(0, candidates.get(0).spawn(TestPrograms.quorate(), folder, flags, Map.of()));
+                members.get(0).awaitReady();
+                for (ServerProcess member : members) {
+                    ClusterProcess.retryUntilSuccess(() -> member.etcdctl("put", "k", "v"));
+                }
+            } finally {
+                service.signal("CONT");
+            }
+        });
     }
 
     @Test

@@ -71,6 +71,10 @@ final class V2Server implements AutoCloseable {
         return new V2Server(ServerProcess.start(program, Files.createDirectories(work), all));
     }
 
+    void signal(String name) throws IOException, InterruptedException {
+        process.signal(name);
+    }
+
     String endpoint() {
         return process.endpoint();
     }
