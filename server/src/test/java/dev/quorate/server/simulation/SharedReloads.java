@@ -136,7 +136,7 @@ final class SharedReloads extends SharedScript {
                 permitted.add(new Watcher(ROOT_CERTIFICATE).create(0));
             }
             world.await(20, "a snapshot is installed", () -> users() != before);
-            instance.connection.cutOffUntil = stuck ? Long.MAX_VALUE : world.nanos() + 2 * world.dice(2) * SECOND;
+            instance.connection.cutOffUntil = stuck ? Long.MAX_VALUE : world.nanos() + 2L * world.dice(2) * SECOND;
             openStreams.forEach(stream -> forbidden.add(stream.create(FUTURE_REVISION)));
             permitted.add(openStreamOfRoot.create(FUTURE_REVISION));
             call();
@@ -237,8 +237,8 @@ final class SharedReloads extends SharedScript {
         }
 
         private void require(List<CompletableFuture<?>> calls, String rule, Predicate<CompletableFuture<?>> holds) {
-            for (CompletableFuture<?> call : calls) {
-                world.require(holds.test(call), rule, instance, calls.indexOf(call), call);
+            for (int i = 0; i < calls.size(); i++) {
+                world.require(holds.test(calls.get(i)), rule, instance, i, calls.get(i));
             }
         }
 
