@@ -44,7 +44,10 @@ class UncommittedTailTest {
 
     private final String peerUrl = ServerCommand.url(Ports.next());
     private final List<Entry> tail = new ArrayList<>();
+
+    @SuppressWarnings("NullAway.Init") // each test calls create first
     private WalContent log;
+
     private long peer;
 
     @ParameterizedTest
