@@ -92,7 +92,7 @@ public final class Programs {
         boolean own = name.equals(OWN_NAME);
         add(root, "Key-value commands", List.of(LeaseCommands.create()));
         add(root, "Cluster maintenance commands", ClusterCommands.all());
-        Command snapshot = SnapshotSave.group().add(OfflineCommands.snapshot(own));
+        Command snapshot = SnapshotSave.group(own).add(OfflineCommands.snapshot(own));
         add(root, "Cluster maintenance commands", List.of(own ? snapshot : snapshot.add(SnapshotSave.abbreviation())));
         add(root, "Cluster maintenance commands", List.of(OfflineCommands.migration()));
         add(root, "Concurrency commands", RecipeCommands.all());
