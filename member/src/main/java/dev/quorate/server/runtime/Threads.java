@@ -24,7 +24,9 @@ public final class Threads implements AutoCloseable {
     /** Threads for long reads: one more than the reads of one prefix may use. */
     public static final int LONG_READS = Math.max(2, Runtime.getRuntime().availableProcessors()) + 1;
 
+    /** Tasks that may wait for a pool. A read beyond them fails with {@code too many requests}. */
     private static final int POOL_QUEUE_MAX = 10_000;
+
     private static final int DISK_READS_MAX = 8;
     private static final int PASSWORD_QUEUE_MAX = 2_000;
     private static final long CLOSE_SECONDS_MAX = 10;

@@ -40,6 +40,9 @@ import org.snakeyaml.engine.v2.schema.Schema;
  * Reads the YAML of a configuration file as etcd does: YAML 1.1, in which {@code yes} is a boolean and {@code 040} is
  * an octal number; the last of several equal keys wins.
  *
+ * <p>Rejects a file that is nested more than {@value #DEPTH_MAX} levels deep, or whose aliases expand it to more than
+ * four times its size plus {@value #ALIAS_CHARS_MAX} characters.
+ *
  * <p>Sources: {@code resolve.go} and {@code decode.go} of go.yaml.in/yaml/v2, which etcd 3.7.1 uses.
  */
 @API(status = API.Status.INTERNAL)

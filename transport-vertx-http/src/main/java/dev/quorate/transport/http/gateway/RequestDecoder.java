@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * case, enum values by name and number, 64-bit integers with and without quotes, and both alphabets of base64 with and
  * without padding. Ignores unknown fields and unknown names of enum values.
  *
+ * <p>Rejects more than {@value #DEPTH_MAX} levels of nesting. The defaults of jackson-core also reject an unquoted
+ * number of more than 1,000 digits, and a field name of more than 50,000 characters. For malformed JSON, the status and
+ * the code are etcd's, but the text is jackson-core's.
+ *
  * <p>Source: protobuf-go v1.36.11, {@code encoding/protojson/decode.go}.
  */
 final class RequestDecoder {
