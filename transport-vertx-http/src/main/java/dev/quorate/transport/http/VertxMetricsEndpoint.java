@@ -37,6 +37,7 @@ import org.slf4j.Logger;
 
 /**
  * Ports for metrics and health checks, with an event loop of their own, so that load of clients does not delay them.
+ * They keep the default limits of Vert.x: 4 KiB for the request line, and 8 KiB for the headers.
  */
 @API(status = API.Status.INTERNAL)
 public final class VertxMetricsEndpoint implements MetricsEndpoint {
