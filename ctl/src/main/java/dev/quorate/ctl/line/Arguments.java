@@ -18,22 +18,35 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public final class Arguments {
+    private final String program;
     private final Map<String, Flag> flags;
     private final Map<String, String> values;
     private final List<String> words;
     private final int wordsBeforeDashes;
 
     /**
+     * @param program name of the program
      * @param flags all flags of the command
      * @param values raw values of the flags that are set
      * @param words raw arguments that are not flags
      * @param wordsBeforeDashes number of words before {@code --}; -1 if there is none
      */
-    Arguments(Map<String, Flag> flags, Map<String, String> values, List<String> words, int wordsBeforeDashes) {
+    Arguments(
+            String program,
+            Map<String, Flag> flags,
+            Map<String, String> values,
+            List<String> words,
+            int wordsBeforeDashes) {
+        this.program = program;
         this.flags = flags;
         this.values = values;
         this.words = words;
         this.wordsBeforeDashes = wordsBeforeDashes;
+    }
+
+    /** Returns the name of the program, such as {@code etcdctl}. */
+    public String program() {
+        return program;
     }
 
     private String value(String flag) {
@@ -205,7 +218,7 @@ public final class Arguments {
             }
         }
         merged.putAll(values);
-        return new Arguments(flags, merged, words, wordsBeforeDashes);
+        return new Arguments(program, flags, merged, words, wordsBeforeDashes);
     }
 
     /**

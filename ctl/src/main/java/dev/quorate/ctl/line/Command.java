@@ -113,7 +113,7 @@ public final class Command {
      * @throws UsageException if a flag is unknown or has an invalid value
      */
     public Arguments parse(List<String> words) {
-        return FlagParser.parse(allFlags(), words);
+        return FlagParser.parse(path().split(" ", 2)[0], allFlags(), words);
     }
 
     /**

@@ -33,9 +33,9 @@ public final class Completion {
         Command command = found.command();
         Arguments known;
         try {
-            known = FlagParser.parse(command.allFlags(), found.rest());
+            known = command.parse(found.rest());
         } catch (UsageException e) {
-            known = new Arguments(command.allFlags(), Map.of(), List.of(), -1); // a flag still lacks its value
+            known = command.parse(List.of()); // a flag still lacks its value
         }
         Completion completion = new Completion(command, known);
         if (word.startsWith("-")) {

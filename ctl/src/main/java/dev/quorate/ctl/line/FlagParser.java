@@ -38,11 +38,12 @@ final class FlagParser implements IFactory, IParameterPreprocessor {
     /**
      * Parses a command line.
      *
+     * @param program name of the program
      * @param flags flags by name
      * @param line raw words after the name of the command
      * @throws UsageException if a flag is unknown or has an invalid value
      */
-    static Arguments parse(Map<String, Flag> flags, List<String> line) {
+    static Arguments parse(String program, Map<String, Flag> flags, List<String> line) {
         FlagParser parser = new FlagParser(flags);
         Map<String, String> values = new HashMap<>();
         try {
@@ -58,7 +59,7 @@ final class FlagParser implements IFactory, IParameterPreprocessor {
         } catch (ParameterException e) {
             throw e.getCause() instanceof UsageException usage ? usage : new UsageException(message(e, line));
         }
-        return new Arguments(flags, values, parser.words, parser.beforeDashes);
+        return new Arguments(program, flags, values, parser.words, parser.beforeDashes);
     }
 
     private CommandSpec command(List<String> line) {

@@ -116,7 +116,7 @@ public final class Program {
     }
 
     private int run(Command command, List<String> line, Console console) {
-        Arguments arguments = FlagParser.parse(command.allFlags(), line).withDefaults(defaults);
+        Arguments arguments = command.parse(line).withDefaults(defaults);
         Action action = command.action();
         if (action == null && arguments.count() > 0) { // an empty word, or one after "--"
             return unknown(command, arguments.text(0), console);

@@ -16,7 +16,11 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import org.apiguardian.api.API;
 
-/** Flags that all commands accept, also as environment variables such as {@code ETCDCTL_ENDPOINTS}. */
+/**
+ * Flags that all commands accept, also as environment variables such as {@code ETCDCTL_ENDPOINTS}. A flag beside its
+ * variable is refused, as in etcdctl, since either could pick the wrong user. Only {@code quoratectl} lets
+ * {@code --endpoints} win.
+ */
 @API(status = API.Status.INTERNAL)
 public final class GlobalFlags {
     /** The variable that selects the version of the API. It has no flag. */
@@ -79,7 +83,7 @@ public final class GlobalFlags {
 
     /**
      * Adds the flags that reach the same cluster to each {@code quoratectl} command in a text. Passwords and tokens are
-     * left out. So are settings from environment variables, which the command reads itself, and rejects as flags.
+     * left out. So are settings from environment variables, which the command reads itself.
      */
     public static String inCommands(String text, Arguments arguments, Console console) {
         StringBuilder command = new StringBuilder("quoratectl ");
@@ -108,6 +112,16 @@ public final class GlobalFlags {
 
     private static Arguments withEnvironment(Arguments arguments, Console console, Consumer<String> warnings) {
         Map<String, String> values = new HashMap<>();
+        boolean overrides = arguments.program().equals("quoratectl") && arguments.isSet("endpoints");
+        if (overrides
+                && !console.environment()
+                        .getOrDefault(PREFIX + "DISCOVERY_SRV", "")
+                        .isBlank()) {
+            throw new ExitException(
+                    ExitException.FAILED,
+                    "--endpoints conflicts with the environment variable ETCDCTL_DISCOVERY_SRV, whose SRV records would"
+                            + " replace it: unset the variable, or omit the flag");
+        }
         for (Map.Entry<String, String> variable : console.environment().entrySet()) {
             String name = variable.getKey();
             if (!name.startsWith(PREFIX)
@@ -119,6 +133,8 @@ public final class GlobalFlags {
                     name.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
             if (!isGlobal(flag)) {
                 warnings.accept("warning: unrecognized environment variable " + name);
+                continue;
+            } else if (overrides && flag.equals("endpoints")) {
                 continue;
             } else if (arguments.isSet(flag)) {
                 throw new ExitException(

@@ -3,14 +3,8 @@ package dev.quorate.tests.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.ctl.Programs;
-import dev.quorate.ctl.io.Console;
-import dev.quorate.ctl.io.Output;
-import dev.quorate.ctl.io.Resources;
+import dev.quorate.tests.harness.CommandLines;
 import dev.quorate.tests.harness.Program;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -47,26 +41,49 @@ class ExportedEndpointsTest extends EmbeddedNodes {
         assertThat(refused.err()).contains("name one member with --endpoints");
         assertThat(last).doesNotExist();
 
-        environment.clear();
+        environment.remove("ETCDCTL_COMMAND_TIMEOUT");
         assertThat(run("quoratectl snapshot save " + last + " --endpoints " + first.url)
                         .out())
                 .startsWith("Snapshot saved");
     }
 
+    @Test
+    void onlyTheFlagForEndpointsOverridesItsVariable() {
+        Node node = single();
+        node.put("key", 1);
+        environment.put("ETCDCTL_ENDPOINTS", node.url + "," + node.url);
+        String flag = " --endpoints " + node.url;
+
+        assertThat(run("quoratectl endpoint status").out()).hasLineCount(2);
+        assertThat(run("quoratectl endpoint status" + flag).out()).hasLineCount(1);
+        assertThat(run("quoratectl __complete" + flag + " get k").out()).contains("key\t");
+        assertThat(CommandLines.runInRealTime(
+                                List.of("quoratectl", "shell", "--endpoints", node.url),
+                                environment,
+                                "endpoint status\n")
+                        .out())
+                .hasLineCount(1);
+        assertThat(run("etcdctl endpoint status" + flag).err())
+                .contains("conflicting environment variable ETCDCTL_ENDPOINTS");
+
+        environment.put("ETCDCTL_USER", "root:secret");
+        assertThat(run("quoratectl get key --user ann:secret" + flag).err())
+                .contains("conflicting environment variable ETCDCTL_USER");
+    }
+
+    @Test
+    void refusesEndpointsThatSrvRecordsWouldReplace() {
+        String line = "quoratectl endpoint status --endpoints " + single().url;
+        environment.put("ETCDCTL_DISCOVERY_SRV", "quorate.invalid");
+        Program refused = run(line);
+        assertThat(refused.exitCode()).isOne();
+        assertThat(refused.err()).contains("ETCDCTL_DISCOVERY_SRV", "unset the variable");
+
+        environment.put("ETCDCTL_DISCOVERY_SRV", "");
+        assertThat(run(line).out()).hasLineCount(1);
+    }
+
     private Program run(String line) {
-        List<String> words = List.of(line.split(" "));
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        InProcessCtl host = new InProcessCtl("");
-        Console console = new Console(
-                InputStream.nullInputStream(),
-                new Output(out),
-                new Output(err),
-                environment,
-                host,
-                host,
-                new Resources());
-        int code = Programs.named(words.get(0)).run(words.subList(1, words.size()), console);
-        return new Program(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        return CommandLines.runInRealTime(List.of(line.split(" ")), environment, "");
     }
 }
