@@ -55,6 +55,7 @@ public final class LiveMigration {
         SSLContext tls = SourceTls.context(arguments, endpoints);
         Bytes prefix = arguments.bytes("prefix").isEmpty() ? ALL : arguments.bytes("prefix");
         Session session = Session.of(arguments, console);
+        SourceTls.refuseMisplacedFiles(arguments, endpoints, session);
         KvTarget target = new KvTarget(calls(session), console, prefix);
         LiveCopy copy = new LiveCopy(endpoints, tls, target, prefix, ttl);
         if (arguments.isSet("with-auth")) { // true was refused above

@@ -11,6 +11,9 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.security.authority.CertificateSpec;
+import dev.quorate.security.authority.TestAuthority;
+import dev.quorate.security.authority.TestCertificate;
 import dev.quorate.tests.migration.V2Tree.Change;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -249,6 +253,24 @@ class LiveMigrationTest {
         assertThat(Files.readString(report))
                 .startsWith("hidden\t")
                 .contains("empty directory\t/empty", "ttl\t/web/c", "replaced bytes\t/binary");
+    }
+
+    @Test
+    @Tag("slow")
+    void namesTheTlsFlagsOfTheSourceIfThoseOfTheTargetFail(@TempDir Path work) throws IOException {
+        TestAuthority authority = TestAuthority.create(work, "authority");
+        TestCertificate own = authority.issue("client", CertificateSpec.named("client"));
+        String ca = "--cacert=" + authority.write("ca.crt");
+        String address = target.url().replace("http://", ""); // without a scheme, those flags turn TLS on
+        String from = "https://" + address;
+
+        CopyRun run = CopyRun.start(address, from, "--command-timeout=300ms", "--user=ann:pw", ca);
+        assertThat(run.stop()).isOne();
+        assertThat(run.output()).contains("with --from-cacert").doesNotContain("--from-cert");
+
+        run = CopyRun.start(address, from, "--command-timeout=300ms", "--cert=" + own.cert(), "--key=" + own.key());
+        assertThat(run.stop()).isOne();
+        assertThat(run.output()).contains("--from-cert and --from-key").doesNotContain("--from-cacert");
     }
 
     @ParameterizedTest
