@@ -7,6 +7,7 @@ import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.text.KeyText;
 import dev.quorate.migrate.Differences.Kind;
 import dev.quorate.migrate.MigrationReport.Omitted;
+import dev.quorate.migrate.MigrationReport.Reason;
 import dev.quorate.migrate.member.MemberLog;
 import dev.quorate.migrate.store.V2Node;
 import dev.quorate.migrate.store.V2Store;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Fills a store with the v3 and the v2 data of one member, and compares the result with them. */
 final class Conversion {
     private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final int NAMES_MAX = 10;
 
     private final MemberLog log;
     private final Settings settings;
@@ -33,6 +36,7 @@ final class Conversion {
     private final long v3Keys;
     private final Set<Long> leases;
     private final V2Users users;
+    private final boolean closed; // whether the result requires a login
     private final List<Omitted> omitted = new ArrayList<>();
     private final Differences differences = new Differences();
 
@@ -67,8 +71,8 @@ final class Conversion {
     /**
      * Fills a store.
      *
-     * @throws IllegalArgumentException if the v2 data would replace data of the v3 API or lose its protection, or if
-     *     the prefix selects no key
+     * @throws IllegalArgumentException if the v2 data would replace data of the v3 API or lose its protection, if a
+     *     user would gain protected keys, or if the prefix selects no key
      */
     Conversion(MemberLog log, Settings settings, ImportedStore store, Clock clock, LongConsumer progress)
             throws IOException {
@@ -81,11 +85,8 @@ final class Conversion {
         keys = new NewKeys(before);
         V2Store v2 = log.member().store();
         users = new V2Users(v2, new HashSet<>(before.users()), new HashSet<>(before.roles()));
-        if (users.authEnabled() && !before.authEnabled() && !settings.auth() && !settings.mayOpen()) {
-            throw new IllegalArgumentException("the v2 store has authentication enabled, and the result would be open"
-                    + " to every client; nothing was changed. Add --with-auth to keep authentication, users and roles,"
-                    + " or --with-auth=false to migrate without them");
-        }
+        refuseWiderAccess(before);
+        closed = before.authEnabled() || (users.authEnabled() && settings.auth());
         VisibleNodes nodes = select(v2);
         Transformer transformer = settings.transformer();
         if (transformer == null) {
@@ -100,12 +101,55 @@ final class Conversion {
         omitted.addAll(nodes.omitted());
         users.conflicts().forEach(name -> differences.add(Kind.CONFLICT, name));
         omitted.addAll(users.migrate(settings.auth(), store));
-        omitted.forEach(differences::add);
+        for (Omitted each : omitted) {
+            if (before.authEnabled() && (each.reason() == Reason.USER || each.reason() == Reason.ROLE)) {
+                differences.add(Kind.V2_ACCOUNT, each.name()); // without the advice to add --with-auth
+            } else {
+                differences.add(each);
+            }
+        }
         differences.add(Kind.RENUMBERED, keys.renumbered());
         if (before.authEnabled() || users.authEnabled()) {
-            boolean closed = before.authEnabled() || settings.auth();
             differences.add(closed ? Kind.CLOSED : Kind.OPEN, keys.count() + (before.authEnabled() ? 0 : v3Keys));
         }
+        if (before.authEnabled() && users.authEnabled()) {
+            before.users().stream().sorted().forEach(name -> differences.add(Kind.V3_USER, name));
+        }
+    }
+
+    /**
+     * etcd keeps the users of each API away from the keys of the other. The result has one set of keys, so it must not
+     * mix the users if either API was protected. While an API is not, any client can create a user with the role root
+     * there. Roles count too, since a v3 user of an early etcd keeps the name of a deleted role.
+     */
+    private void refuseWiderAccess(StoreContent before) {
+        if (before.authEnabled()) {
+            if (settings.auth() && !users.names().isEmpty()) {
+                throw new IllegalArgumentException("the v3 store has authentication enabled, and --with-auth would let"
+                        + " these users and roles of the v2 store reach its keys: " + some(users.names())
+                        + "; nothing was changed. Migrate without --with-auth, which keeps the authentication and the"
+                        + " users of v3. Then create those that you need with \"quoratectl user add\" and"
+                        + " \"quoratectl role add\"");
+            }
+        } else if (users.authEnabled() && !settings.auth() && !settings.mayOpen()) {
+            throw new IllegalArgumentException("the v2 store has authentication enabled, and the result would be open"
+                    + " to every client; nothing was changed. Add --with-auth to keep authentication, users and roles,"
+                    + " or --with-auth=false to migrate without them");
+        } else if (users.authEnabled() && settings.auth() && !before.users().isEmpty()) {
+            throw new IllegalArgumentException("only the v2 store has authentication enabled, and these users of the"
+                    + " v3 store could reach its keys: " + some(before.users()) + "; nothing was changed. Start etcd,"
+                    + " delete them with \"ETCDCTL_API=3 etcdctl user delete\", put any v3 key, stop etcd, and migrate"
+                    + " again");
+        }
+    }
+
+    private static String some(Collection<String> names) {
+        List<String> first = names.stream()
+                .sorted()
+                .limit(NAMES_MAX)
+                .map(name -> KeyText.of(Bytes.utf8(name)))
+                .toList();
+        return String.join(", ", first) + (names.size() > NAMES_MAX ? ", ..." : "");
     }
 
     private VisibleNodes select(V2Store v2) {
@@ -144,6 +188,9 @@ final class Conversion {
                 || !result.users().equals(users.userNames())
                 || !result.roles().equals(users.roleNames())) {
             throw mismatch("it has other leases, users or roles");
+        }
+        if (result.authEnabled() != closed) {
+            throw mismatch("its authentication is " + (closed ? "disabled" : "enabled"));
         }
         return new MigrationResult(
                 new MigrationReport(keys.count(), log.member().store().index(), omitted, false),

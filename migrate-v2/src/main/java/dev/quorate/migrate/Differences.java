@@ -24,14 +24,18 @@ public final class Differences {
         OPEN_COPY(
                 "keys without authentication",
                 "every client can read and write them; \"quoratectl auth enable\" protects the new cluster"),
+        V3_USER(
+                "v3 users whose roles now also apply to the keys that v2 protected",
+                "check their permissions before clients connect; no flag avoids it"),
         CLOSED(
                 "keys that require a login",
                 "v3 has no guest role, so anonymous clients need a user; no flag avoids it"),
         USER("users left out", "they cannot log in; --with-auth keeps them"),
         ROLE("roles left out", "their permissions are gone; --with-auth keeps them"),
-        CONFLICT(
-                "users and roles that exist in v3 too",
-                "only those of v3 are kept; --with-auth fails until you delete one of each pair with etcd"),
+        V2_ACCOUNT(
+                "v2 users and roles left out",
+                "they could reach the protected v3 keys; no flag keeps them, so create those that you need again"),
+        CONFLICT("users and roles that exist in v3 too", "only those of v3 are kept; no flag merges them"),
         OUTSIDE("keys outside the prefix", "they are only in the old data; a run without --prefix keeps them"),
         HIDDEN("hidden keys and directories left out", "they are only in the old data; --with-hidden keeps them"),
         TTL("keys and directories left out for their TTL", "they are only in the old data; --ttl=lease keeps the keys"),

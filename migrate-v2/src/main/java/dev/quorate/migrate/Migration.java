@@ -111,9 +111,11 @@ public final class Migration {
 
     /**
      * Sets whether users and roles are migrated, and with them the authentication of the v2 store. If only the v2 store
-     * has authentication enabled, the migration is refused without a call of this method.
+     * has authentication enabled, the migration is refused without a call of this method. It is also refused if it
+     * would add v2 users or roles to a protected v3 store, or let v3 users of an open store reach protected v2 keys.
      *
-     * @param withAuth whether to migrate them; false accepts a result that is open to every client
+     * @param withAuth whether to migrate them; false accepts a result that is open to every client, but never disables
+     *     the authentication of the v3 store
      */
     public Migration auth(boolean withAuth) {
         auth = withAuth;
@@ -133,7 +135,7 @@ public final class Migration {
      * @param progress receives the number of migrated keys periodically
      * @throws dev.quorate.migrate.member.DamagedDataException if the data is incomplete
      * @throws IllegalArgumentException if there is no member, if it runs, if its version has no v2 data, if v2 data
-     *     would replace v3 data, if the prefix selects no key, or if {@link #auth} must be set
+     *     would replace v3 data, if the prefix selects no key, or if {@link #auth} must be set or would widen access
      * @throws IOException if the transformer fails
      */
     public MigrationReport run(LongConsumer progress) throws IOException {

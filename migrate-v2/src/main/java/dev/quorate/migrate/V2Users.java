@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -34,13 +35,12 @@ import java.util.stream.Stream;
 record V2Users(V2Store store, Set<String> userNames, Set<String> roleNames) {
     private static final JsonFactory JSON = new JsonFactory();
     private static final String ROOT = "root";
-    private static final String ROOT_ADVICE = ". etcd deletes root only from a store without authentication: if both"
-            + " stores have it, disable it in one of them, while no other client can reach etcd";
 
     /** Migrates users and roles, or returns them as omitted. */
     List<Omitted> migrate(boolean wanted, ImportedStore target) throws IOException {
         List<Omitted> omitted = new ArrayList<>();
         List<V2Node> users = list("/2/users");
+        List<String> known = list("/2/roles").stream().map(V2Node::name).toList();
         for (V2Node user : users) {
             if (!wanted) {
                 omitted.add(new Omitted(Reason.USER, user.name()));
@@ -48,6 +48,8 @@ record V2Users(V2Store store, Set<String> userNames, Set<String> roleNames) {
                 add("user", user.name(), userNames);
                 Map<String, List<String>> fields = fields(user.value());
                 TreeSet<String> roles = new TreeSet<>(fields.getOrDefault("roles", List.of()));
+                // A v2 user keeps the name of a deleted role, which must not select a v3 role.
+                roles.removeIf(role -> !role.equals(ROOT) && !known.contains(role));
                 if (user.name().equals(ROOT)) {
                     roles.add(ROOT); // implied in the v2 API
                 }
@@ -85,6 +87,13 @@ record V2Users(V2Store store, Set<String> userNames, Set<String> roleNames) {
                 .toList();
     }
 
+    /** Returns the names of the users and roles of the v2 store. */
+    Set<String> names() {
+        return Stream.concat(list("/2/users").stream(), list("/2/roles").stream())
+                .map(V2Node::name)
+                .collect(Collectors.toSet());
+    }
+
     boolean authEnabled() {
         V2Node enabled = store.find("/2/enabled");
         return enabled != null && enabled.value().equals(Bytes.utf8("true"));
@@ -93,8 +102,7 @@ record V2Users(V2Store store, Set<String> userNames, Set<String> roleNames) {
     private static void add(String kind, String name, Set<String> names) {
         if (!names.add(name)) {
             throw new IllegalArgumentException("the " + kind + " \"" + name + "\" exists in the v2 and the v3 store:"
-                    + " delete one of them with etcd, or migrate with --with-auth=false"
-                    + (name.equals(ROOT) ? ROOT_ADVICE : ""));
+                    + " delete one of them with etcd, or migrate with --with-auth=false");
         }
     }
 

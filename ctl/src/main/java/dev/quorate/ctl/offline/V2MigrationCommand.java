@@ -44,7 +44,7 @@ final class V2MigrationCommand {
                       character.
                     - --with-auth keeps authentication enabled, for v3 clients too, but v3 has no anonymous guest
                       access. If the v3 store has authentication enabled, it stays enabled and covers the migrated
-                      keys.
+                      keys, and --with-auth is refused if it would add a user or role.
                     - The keys outside --prefix, which has no wildcards, cannot be migrated in a second run.
 
                     With --from, it instead copies the keys of a running v2 cluster to the cluster at --endpoints, and
@@ -71,7 +71,7 @@ final class V2MigrationCommand {
                         Flag.string("prefix", "", "migrate only keys with this prefix"),
                         Flag.bool(
                                 "with-auth",
-                                "keep v2 authentication, users and roles; =false lets a protected store become open"),
+                                "keep v2 authentication, users and roles; =false lets protected v2 keys become open"),
                         Flag.bool("with-hidden", "also migrate hidden keys and directories, whose names begin with _"),
                         Flag.strings("from", "", "client URLs of a running v2 cluster to copy from"),
                         Flag.string("from-cacert", "", "CA bundle of the v2 cluster; defaults to the system's CAs"),

@@ -83,26 +83,83 @@ class ProtectedSourceIT {
     }
 
     @Test
-    void theAdviceWorksIfBothStoresHaveAuthentication() throws IOException, InterruptedException {
+    void addsNoV2UserToAProtectedV3Store() throws IOException, InterruptedException {
         try (ServerProcess etcd = startEtcd()) {
-            protect(etcd);
-            etcdctl(etcd, 3, "user add root:v3", "user grant-role root root", "auth enable");
+            etcdctl(etcd, 2, "set /network/config x", "user add flannel:old", "role add all");
+            etcdctl(etcd, 2, "role grant all --path /* --readwrite", "user grant flannel --roles all");
+            etcdctl(etcd, 3, "put /secrets/db hidden", "user add root:v3", "user grant-role root root", "auth enable");
+            etcdctl(etcd, 3, "--user=root:v3 put any key");
             etcd.stop();
         }
         Path data = work.resolve("data");
-        String migrate = "quoratectl migrate --data-dir DIR --dry-run";
+        String migrate = "quoratectl migrate --data-dir DIR";
 
-        assertThat(lines.run(migrate, data)).startsWith("0 ").contains("exist in v3 too: 1 (root);");
-        assertThat(lines.run(migrate + " --with-auth", data)).startsWith("1 ").contains("disable it in one of them");
+        for (String flags : List.of("", " --dry-run", " --to DIR.new")) {
+            assertThat(lines.run(migrate + " --with-auth" + flags, data))
+                    .startsWith("1 ")
+                    .contains("reach its keys: all, flannel;", "Migrate without --with-auth");
+        }
+        assertThat(data).isDirectoryNotContaining("glob:**.{v2,tmp}");
+        assertThat(work.resolve("data.new/member")).doesNotExist();
+        assertThat(lines.run(migrate + " --with-auth=false --dry-run", data)).contains("keys that require a login: 1;");
+
+        assertThat(lines.run(migrate, data))
+                .startsWith("0 ")
+                .contains("v2 users and roles left out: 2 (flannel, all)")
+                .doesNotContain("--with-auth");
+        try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, List.of())) {
+            String at = server.endpoint();
+            assertThat(ctl(at, "get /secrets/db")).contains("user name is empty");
+            assertThat(ctl(at, "--user=flannel:old get /secrets/db")).contains("authentication failed");
+            for (String line : List.of(
+                    "user add flannel:new",
+                    "role add network",
+                    "role grant-permission network read /network/ --prefix",
+                    "user grant-role flannel network")) {
+                assertThat(ctl(at, "--user=root:v3 " + line)).startsWith("0 ");
+            }
+            assertThat(ctl(at, "--user=flannel:new get /network/config")).startsWith("0 /network/config");
+            assertThat(ctl(at, "--user=flannel:new get /secrets/db")).contains("permission denied");
+        }
+    }
+
+    @Test
+    void mixesNoUsersIfTheV2StoreIsProtected() throws IOException, InterruptedException {
+        try (ServerProcess etcd = startEtcd()) {
+            etcdctl(etcd, 2, "role add gone", "user add ann:pw", "user grant ann --roles gone", "role remove gone");
+            protect(etcd);
+            etcdctl(etcd, 3, "role add gone", "role grant-permission gone readwrite / --prefix");
+            etcdctl(etcd, 3, "user add root:v3", "user add app:v3", "user grant-role app gone");
+            etcdctl(etcd, 3, "user grant-role root root", "auth enable", "--user=root:v3 put any key");
+            etcd.stop();
+        }
+        Path data = work.resolve("data");
+        String migrate = "quoratectl migrate --data-dir DIR";
+
+        assertThat(lines.run(migrate + " --dry-run", data))
+                .startsWith("0 ")
+                .contains("exist in v3 too: 1 (root);", "the keys that v2 protected: 2 (app, root);");
+        assertThat(lines.run(migrate + " --with-auth", data)).startsWith("1 ").contains("Migrate without --with-auth");
 
         try (ServerProcess etcd = startEtcd()) {
             etcdctl(etcd, 3, "--user=root:v3 auth disable", "user delete root", "put any key");
             etcd.stop();
         }
         assertThat(lines.run(migrate + " --with-auth", data))
+                .startsWith("1 ")
+                .contains("could reach its keys: app;", "etcdctl user delete");
+
+        try (ServerProcess etcd = startEtcd()) {
+            etcdctl(etcd, 3, "user delete app", "put any key");
+            etcd.stop();
+        }
+        assertThat(lines.run(migrate + " --with-auth", data))
                 .startsWith("0 ")
-                .contains("keys that require a login: 2;")
-                .doesNotContain("exist in v3 too");
+                .contains("keys that require a login: 2;");
+        try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, List.of())) {
+            assertThat(ctl(server.endpoint(), "--user=root:pw get /a")).contains("secret");
+            assertThat(ctl(server.endpoint(), "--user=ann:pw get /a")).contains("permission denied");
+        }
     }
 
     @Test
