@@ -111,6 +111,7 @@ public final class Member {
     private final AppliedWaits waits;
     private final LeaderTracker leaders;
     private final Peers peers;
+    private final PublicationGuard guard;
     private final PeerCallHandlers peerCallHandlers;
     private final MembershipApplier members;
     private final Applier applier;
@@ -162,6 +163,7 @@ public final class Member {
                 TimeUnit.MILLISECONDS.toNanos(settings.electionMillis()),
                 environment.metrics(),
                 environment.faults());
+        guard = new PublicationGuard(state.membership(), leaders, peers, settings, environment);
         peerCallHandlers = new PeerCallHandlers(state.membership(), peers.calls());
         members = new MembershipApplier(
                 state.membership(),
@@ -505,7 +507,8 @@ public final class Member {
     /**
      * Publishes name and client URLs of this member through the log. Retries until it succeeds, since a cluster without
      * a quorum accepts no proposals. A new member may receive its own command inside a snapshot, so a snapshot with
-     * these attributes also counts. The only member of a cluster also sets the cluster version.
+     * these attributes also counts. The only member of a cluster also sets the cluster version. Each attempt first
+     * passes the {@link PublicationGuard}, which may fail the member instead.
      *
      * @return completes when the attributes are applied and the lessor is promoted
      */
@@ -513,8 +516,8 @@ public final class Member {
         ServiceSet set = set();
         Command<?> command =
                 new Command.ClusterMemberAttrSet(settings.memberId(), settings.name(), publication.clientUrls());
-        CompletableFuture<Object> outcome = CompletableFuture.anyOf(
-                publication.bySnapshot(), set.replication.proposals().propose(command));
+        CompletableFuture<Object> outcome = publication.bySnapshot().thenApply(found -> found);
+        var unused = propose(command, outcome).exceptionally(outcome::completeExceptionally);
         repeatIfLost(command, outcome);
         return outcome.handle((done, failure) -> {
                     if (failure == null || isStopped()) {
@@ -535,6 +538,14 @@ public final class Member {
                 });
     }
 
+    /** Makes one attempt, which completes the outcome if it succeeds. */
+    private CompletableFuture<Boolean> propose(Command<?> command, CompletableFuture<Object> outcome) {
+        return guard.check()
+                .thenCompose(passed -> outcome.isDone() // a late proposal could overwrite newer client URLs
+                        ? CompletableFuture.completedFuture(false)
+                        : set().replication.proposals().propose(command).thenApply(outcome::complete));
+    }
+
     /**
      * Proposes a command again twice per election timeout, until it has an outcome. Nothing reports a proposal that was
      * lost on the way to the leader. Without a leader, it is still queued.
@@ -547,7 +558,7 @@ public final class Member {
         set().delays.afterMillis(settings.electionMillis() / 2).thenRun(() -> {
             boolean alone = state.membership().members().size() == 1; // may change while the log is replayed
             if (hadLeader && !alone && leaders.leaderId() != 0 && !outcome.isDone()) {
-                set().replication.proposals().propose(command).thenAccept(outcome::complete);
+                var unused = propose(command, outcome);
             }
             repeatIfLost(command, outcome);
         });

@@ -16,6 +16,7 @@ import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.VersionsRecord;
+import dev.quorate.server.apply.OldEtcd;
 import dev.quorate.server.replication.LeaderTracker;
 import dev.quorate.server.replication.Proposals;
 import dev.quorate.server.replication.Replication;
@@ -130,6 +131,9 @@ public final class VersionMonitor {
     }
 
     private CompletableFuture<?> decide(List<String> servers) {
+        if (servers.stream().anyMatch(OldEtcd::isOld)) {
+            return CompletableFuture.completedFuture(null); // the entry would crash that member
+        }
         String before = membership.clusterVersion();
         return VersionDecision.of(before, servers, membership.downgrade())
                 .<CompletableFuture<?>>map(version -> proposeVersion(before, version.toString()))

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,6 +30,7 @@ public final class FakePeers implements PeerTransport, PeerCalls {
     public final List<Long> removed = new ArrayList<>();
     public final Map<Long, Long> connectedNanos = new ConcurrentHashMap<>();
     final Map<Long, String> versions = new ConcurrentHashMap<>();
+    final Set<Long> stalled = ConcurrentHashMap.newKeySet(); // never answer a call for their version
     public final List<String> asked = new ArrayList<>();
     public final List<Bytes> requests = new ArrayList<>(); // of the calls in asked
     public final List<Long> timeoutsMillis = new ArrayList<>(); // of the calls in asked
@@ -74,6 +76,9 @@ public final class FakePeers implements PeerTransport, PeerCalls {
     }
 
     private CompletionStage<Bytes> version(long memberId) {
+        if (stalled.contains(memberId)) {
+            return new CompletableFuture<>();
+        }
         String server = versions.get(memberId);
         return server == null
                 ? CompletableFuture.failedFuture(new PeerCallException(Reason.UNREACHABLE, "not connected"))

@@ -151,6 +151,7 @@ class MemberInClusterTest {
 
     @Test
     void repeatsALostPublicationBeforeItsTimeout() {
+        PublicationGuardTest.storeClusterVersion(test, "3.7.0");
         CompletableFuture<Void> published = test.member.publish(); // the log drops it, and the clock stands still
         test.log.lead(2);
         get(published);
@@ -160,6 +161,7 @@ class MemberInClusterTest {
     @Test
     void repeatsALostPublicationAfterItHasReplayedTheTimeAsTheOnlyMember() {
         try (TestMember first = new TestMember(voter(1))) {
+            PublicationGuardTest.storeClusterVersion(first, "3.7.0");
             CompletableFuture<Void> published = first.member.publish();
             first.log.lead(2);
             get(first.services().cluster().memberAdd(List.of("http://m2:2380"), true));
