@@ -96,6 +96,11 @@ public final class Member {
         adjustment = change;
     }
 
+    /** Sets the program that the next {@link #spawn} runs. */
+    public void setProgram(Path replacement) {
+        program = replacement;
+    }
+
     /** Stops the member and starts another program with the same flags on its data directory. */
     public void replaceProgram(Path replacement) throws IOException, InterruptedException {
         process().stop();
