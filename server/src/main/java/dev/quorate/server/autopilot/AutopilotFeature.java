@@ -56,9 +56,11 @@ public final class AutopilotFeature implements MemberFeature {
     private final Adapters adapters;
     private final @Nullable SnapshotFormat format;
     private final BackupLocations locations;
+    private final DirectoryLock lock;
     private volatile @Nullable Autopilot autopilot; // null until it has read the data directory
 
-    public AutopilotFeature(MemberConfig config, Adapters adapters, BackupLocations locations) {
+    public AutopilotFeature(MemberConfig config, Adapters adapters, BackupLocations locations, DirectoryLock lock) {
+        this.lock = lock;
         this.config = config;
         this.adapters = adapters;
         format = adapters.first(SnapshotFormat.class).orElse(null);
@@ -74,11 +76,9 @@ public final class AutopilotFeature implements MemberFeature {
     public void findCluster(FeatureHost host, RaftHost raft) {
         Actions actions = new Actions(host.metrics(), host.audit());
         Path data = config.storage().dataDir();
-        DataDir.resumeReplacement(data);
-        raft.checkV2Data();
+        raft.checkDirectory();
         Path spool = data.resolve("initial-snapshot.spool");
         RecoverFiles requests = new RecoverFiles(data, host.clock()::wallMillis);
-        DirectoryLock lock = adapters.passed(DirectoryLock.class).orElseThrow();
         InstanceFolder folder = new InstanceFolder(data, lock, new Storage(raft), requests);
         Autopilot.Ports ports = new Autopilot.Ports(
                 folder,

@@ -24,7 +24,7 @@ final class Features {
     private Features() {}
 
     /** Returns the features that the settings turn on, in the order in which they start. */
-    static List<MemberFeature> of(MemberConfig config, Adapters adapters) {
+    static List<MemberFeature> of(MemberConfig config, Adapters adapters, Carryover carryover) {
         List<MemberFeature> features = new ArrayList<>();
         String auditLog = config.service().auth().auditLog();
         boolean autopilotOn = config.cluster().autopilot().enabled();
@@ -37,12 +37,12 @@ final class Features {
         // It holds no resources until its first request.
         BackupLocations locations = autopilotOn || backupsOn ? new BackupLocations(config, adapters) : null;
         if (locations != null && autopilotOn && StorageEngines.isDurable(config, adapters)) {
-            AutopilotFeature autopilot = new AutopilotFeature(config, adapters, locations);
+            AutopilotFeature autopilot = new AutopilotFeature(config, adapters, locations, carryover.lock());
             features.add(autopilot);
             keptData = autopilot::describeCopies;
             lineage = autopilot::lineage;
         }
-        var history = adapters.passed(HistoryLimit.State.class).orElseGet(HistoryLimit.State::new);
+        var history = carryover.state(HistoryLimit.State.class, HistoryLimit.State::new);
         features.add(new SpaceFeature(autopilotOn, keptData, history));
         if (locations != null && backupsOn) {
             features.add(new BackupFeature(config, adapters, locations, lineage));

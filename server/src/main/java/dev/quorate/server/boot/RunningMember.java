@@ -13,6 +13,7 @@ import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;
 import dev.quorate.server.config.ConfigRules;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.text.DatabaseFlags;
 import dev.quorate.server.datadir.DataDir;
@@ -31,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -58,9 +60,10 @@ public final class RunningMember implements AutoCloseable {
     private final MemberStartup startup;
     private final Object closing = new Object();
 
-    private RunningMember(MemberConfig config, Metrics metrics, boolean discardV2Data, Adapters adapters) {
+    private RunningMember(LaunchSettings settings, Metrics metrics, Adapters adapters, @Nullable Carryover carryover) {
+        MemberConfig config = settings.config();
         electionMillis = config.consensus().electionMillis();
-        startup = new MemberStartup(config, metrics, discardV2Data, adapters, lifecycle);
+        startup = new MemberStartup(settings, metrics, adapters, carryover, lifecycle);
         if (!config.peers().listenUrls().isEmpty()
                 || !config.clients().listenUrls().isEmpty()) {
             startDelayThread();
@@ -157,36 +160,41 @@ public final class RunningMember implements AutoCloseable {
      * @throws BootException if the member cannot start; everything it had opened is closed again
      */
     public static RunningMember launch(MemberConfig config, Metrics metrics) {
-        return launch(config, metrics, false);
-    }
-
-    /**
-     * Starts a member without waiting for other members, see {@link #launch(MemberConfig)}.
-     *
-     * @param discardV2Data whether to discard keys and users of etcd's v2 store, in the data directory or from a
-     *     leader; otherwise they are refused
-     * @throws BootException if the member cannot start; everything it had opened is closed again
-     */
-    @API(status = API.Status.INTERNAL)
-    public static RunningMember launch(MemberConfig config, Metrics metrics, boolean discardV2Data) {
-        return launch(config, metrics, discardV2Data, Adapters.INSTALLED, new StartWaits());
+        return launch(LaunchSettings.of(config), metrics, Adapters.INSTALLED, new StartWaits());
     }
 
     /** Starts a member with the adapters of an embedding program, which can end its waits for other machines. */
     @API(status = API.Status.INTERNAL)
+    public static RunningMember launch(LaunchSettings settings, Metrics metrics, Adapters adapters, StartWaits waits) {
+        return launch(settings, metrics, adapters, waits, null);
+    }
+
+    /**
+     * Starts a member that may be one of a series.
+     *
+     * @param carryover shared by the series, and closed by the caller; null if the member stands alone
+     */
+    @API(status = API.Status.INTERNAL)
     public static RunningMember launch(
-            MemberConfig config, Metrics metrics, boolean discardV2Data, Adapters adapters, StartWaits waits) {
+            LaunchSettings settings,
+            Metrics metrics,
+            Adapters adapters,
+            StartWaits waits,
+            @Nullable Carryover carryover) {
+        MemberConfig config = settings.config();
         try {
             if (adapters.passed(LogDatabase.class).isPresent()) {
-                DatabaseFlags.refuseRaftSettings(config);
+                DatabaseFlags.refuseRaftSettings(settings);
             }
             ConfigRules.check(config, StorageEngines.isDurable(config, adapters));
         } catch (IllegalArgumentException e) {
             throw new BootException(FailureText.withRemedy(e), e);
         }
         Throwable cause;
+        LaunchSettings next = settings;
         do {
-            RunningMember running = new RunningMember(config, metrics, discardV2Data, adapters);
+            RunningMember running = new RunningMember(next, metrics, adapters, carryover);
+            next = settings.forRestart();
             try {
                 DataDir.checkComplete(config.storage().dataDir()); // before self-signed certificates are written there
                 running.startup.run(waits);

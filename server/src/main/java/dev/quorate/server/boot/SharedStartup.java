@@ -13,7 +13,7 @@ import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.Member;
-import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.datadir.DirectoryLock;
 import dev.quorate.server.datadir.InstanceDir;
 import dev.quorate.server.datadir.StorageEngines;
@@ -45,7 +45,7 @@ final class SharedStartup implements LogStartup {
     private static final long RETRY_MILLIS = 500;
     private static final long LEAVE_MILLIS = 2000;
 
-    private final MemberConfig config;
+    private final LaunchSettings settings;
     private final LogDatabase database;
     private final StorageEngineProvider provider;
     private final InstanceDir folder;
@@ -53,12 +53,12 @@ final class SharedStartup implements LogStartup {
     private volatile List<Problem> obstacles = List.of(); // until the log is open
     private volatile long waitedNanos;
 
-    SharedStartup(MemberConfig config, Adapters adapters, LogDatabase database) {
-        this.config = config;
+    SharedStartup(LaunchSettings settings, Adapters adapters, DirectoryLock lock, LogDatabase database) {
+        this.settings = settings;
+        this.lock = lock;
         this.database = database;
-        folder = new InstanceDir(config.storage().dataDir());
-        lock = adapters.passed(DirectoryLock.class).orElseThrow();
-        provider = StorageEngines.named(config.storage().engine(), adapters);
+        folder = new InstanceDir(settings.config().storage().dataDir());
+        provider = StorageEngines.named(settings.config().storage().engine(), adapters);
     }
 
     @Override
@@ -95,7 +95,7 @@ final class SharedStartup implements LogStartup {
                                 : provider.open(folder.store(), Buckets.ALL));
         Environment environment = host.environment();
         SharedMember shared = SharedMember.assemble(
-                new MemberSettings(storeId, new SecureRandom().nextLong(1, Long.MAX_VALUE), config, !onDisk, kind()),
+                new MemberSettings(storeId, new SecureRandom().nextLong(1, Long.MAX_VALUE), settings, !onDisk, kind()),
                 new SharedMember.Ports(
                         environment,
                         engine,

@@ -6,12 +6,11 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.LogDatabase;
 import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.boot.Carryover;
 import dev.quorate.server.boot.RunningMember;
-import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.datadir.DataDir;
-import dev.quorate.server.datadir.DirectoryLock;
 import dev.quorate.server.runtime.StartWaits;
-import dev.quorate.server.space.HistoryLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,44 +18,43 @@ import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Launches the members of one store, each after the former has closed. They share the directory's lock, the state of
- * the history limit, and what is known of the database. Once a member has served, each later one continues its data or
- * fails. Not thread-safe.
+ * Launches the members of one store, each after the former has closed. They share a {@link Carryover} and what is known
+ * of the database. Once a member has served, each later one continues its data or fails. Not thread-safe.
  */
 final class MemberSeries implements AutoCloseable {
     /** Launches one member. */
     interface Launcher {
-        RunningMember launch(MemberConfig config, Adapters adapters, StartWaits waits);
+        RunningMember launch(LaunchSettings settings, Adapters adapters, StartWaits waits, Carryover carryover);
     }
 
-    private final DirectoryLock lock = new DirectoryLock();
+    private final Carryover carryover = new Carryover();
     private final Launcher launcher;
     private final Adapters adapters;
     private final boolean inDatabase;
-    private MemberConfig config;
+    private LaunchSettings settings;
     private @Nullable Object directory; // its file key, once a member has served from it
     private RunningMember.@Nullable Progress served;
 
-    MemberSeries(MemberConfig config, Adapters adapters, Launcher launcher) {
-        this.config = config;
+    MemberSeries(LaunchSettings settings, Adapters adapters, Launcher launcher) {
+        this.settings = settings;
         this.launcher = launcher;
         LogDatabase database = adapters.passed(LogDatabase.class).orElse(null);
         inDatabase = database != null;
-        this.adapters = (database == null ? adapters : adapters.with(LogDatabase.class, database.pinned()))
-                .with(DirectoryLock.class, lock)
-                .with(HistoryLimit.State.class, new HistoryLimit.State());
+        this.adapters = database == null ? adapters : adapters.with(LogDatabase.class, database.pinned());
     }
 
     boolean hasAutopilot() {
-        return config.cluster().autopilot().enabled();
+        return settings.config().cluster().autopilot().enabled();
     }
 
     RunningMember launch(StartWaits waits) {
         if (directory != null && !(directory.equals(directoryKey()) && holdsData())) {
-            throw new BootException("data dir " + config.storage().dataDir()
+            throw new BootException("data dir " + settings.config().storage().dataDir()
                     + " was deleted, emptied or replaced while the store was open");
         }
-        return launcher.launch(config, adapters, waits);
+        LaunchSettings now = settings;
+        settings = now.forRestart();
+        return launcher.launch(now, adapters, waits, carryover);
     }
 
     /** Called when a member is ready, before the application uses it. Throws if it lacks earlier writes. */
@@ -66,7 +64,9 @@ final class MemberSeries implements AutoCloseable {
         if (before == null) {
             directory = inDatabase ? null : directoryKey();
             // The autopilot records that it has obeyed this flag, and would forget that at a start without it.
-            config = hasAutopilot() ? config : config.withCluster(cluster -> cluster.withForceNew(false));
+            if (!hasAutopilot()) {
+                settings = settings.withConfig(settings.config().withCluster(cluster -> cluster.withForceNew(false)));
+            }
         } else if (now.revision() < before.revision() && !(hasAutopilot() && !now.isOfSameMember(before))) {
             throw new BootException("the store has lost writes: it has revision " + now.revision()
                     + ", but this application has used revision " + before.revision());
@@ -82,9 +82,10 @@ final class MemberSeries implements AutoCloseable {
     /** A member that rejoins has set its data aside. Beside such a copy, the autopilot creates no empty store. */
     private boolean holdsData() {
         try {
-            return DataDir.holdsLog(config.storage())
+            return DataDir.holdsLog(settings.config().storage())
                     || (hasAutopilot()
-                            && !InstanceFolder.copiesIn(config.storage().dataDir())
+                            && !InstanceFolder.copiesIn(
+                                            settings.config().storage().dataDir())
                                     .isEmpty());
         } catch (IOException e) {
             throw unreadable(e);
@@ -93,7 +94,7 @@ final class MemberSeries implements AutoCloseable {
 
     /** Only the autopilot replaces the folder {@code member}. Windows has no file keys. */
     private Object directoryKey() {
-        Path data = config.storage().dataDir();
+        Path data = settings.config().storage().dataDir();
         Path folder = hasAutopilot() ? data : DataDir.member(data);
         try {
             Object key = Files.exists(folder)
@@ -107,12 +108,12 @@ final class MemberSeries implements AutoCloseable {
 
     private BootException unreadable(IOException cause) {
         return new BootException(
-                "cannot read data dir " + config.storage().dataDir() + ": " + FailureText.of(cause), cause);
+                "cannot read data dir " + settings.config().storage().dataDir() + ": " + FailureText.of(cause), cause);
     }
 
     /** Releases the directory. The last member must be closed. */
     @Override
     public void close() {
-        lock.close();
+        carryover.close();
     }
 }

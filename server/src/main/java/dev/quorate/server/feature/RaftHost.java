@@ -24,8 +24,8 @@ public interface RaftHost {
     /** Returns a peer transport with the cluster ID 0 that is not started yet. The caller closes it. */
     Peers openPeerPort(long memberId);
 
-    /** Throws if the data directory has keys of etcd's v2 API. A feature calls this before it writes there. */
-    void checkV2Data();
+    /** Throws if no member may start on the data directory. A feature calls this before it reads or writes there. */
+    void checkDirectory();
 
     /** Opens the store as a startup does, makes it durable, and runs some work on it and its log, if it has one. */
     <T> T withStore(BiFunction<StorageEngine, @Nullable SurvivorLog, T> work);

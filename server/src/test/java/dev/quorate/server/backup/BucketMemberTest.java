@@ -13,6 +13,7 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.StartWaits;
 import java.io.IOException;
@@ -95,7 +96,7 @@ class BucketMemberTest {
         Adapters adapters = Adapters.INSTALLED
                 .with(ObjectStore.Provider.class, new HangingBucket())
                 .with(SnapshotFormat.class, ArchiveModel.FORMAT);
-        return RunningMember.launch(config, Metrics.NONE, false, adapters, new StartWaits());
+        return RunningMember.launch(LaunchSettings.of(config), Metrics.NONE, adapters, new StartWaits());
     }
 
     @Test

@@ -118,7 +118,7 @@ class EngineSwapTest {
     void doesNotConvertAtARestart() throws IOException {
         EmbeddedMember.Builder builder = toOther();
         try (MemberSeries series =
-                new MemberSeries(builder.completeConfig(), builder.completeAdapters(), builder::run)) {
+                new MemberSeries(builder.completeSettings(), builder.completeAdapters(), EmbeddedMember.Builder::run)) {
             series.launch(new StartWaits()).close();
             Files.move(data.resolve("member/store-other"), data.resolve("member/store-h2"));
             assertKeepsOldStore(() -> series.launch(new StartWaits()).close(), "holds a store of h2, not of other");
@@ -188,7 +188,7 @@ class EngineSwapTest {
         EmbeddedMember.Builder builder = toOther();
         Adapters full = builder.completeAdapters().with(Volume.class, new Volume(0, () -> 1 << 20));
         assertKeepsOldStore(
-                () -> builder.run(builder.completeConfig(), full, new StartWaits())
+                () -> EmbeddedMember.Builder.run(builder.completeSettings(), full, new StartWaits(), null)
                         .close(),
                 "the working space of other (",
                 "free some space");

@@ -17,6 +17,7 @@ import dev.quorate.security.authority.CertificateSpec;
 import dev.quorate.security.authority.TestAuthority;
 import dev.quorate.security.authority.TestCertificate;
 import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.text.TextSettings;
 import dev.quorate.server.datadir.Volume;
@@ -268,7 +269,8 @@ class DoctorTest extends EmbeddedNodes {
                 TextSettings.of(m1.settings).resultFor(MemberConfig.DEFAULTS).config();
         AtomicLong free = new AtomicLong(1 << 30);
         Adapters adapters = Adapters.INSTALLED.with(Volume.class, new Volume(16 << 20, free::get));
-        try (RunningMember member = RunningMember.launch(config, Metrics.NONE, false, adapters, new StartWaits())) {
+        try (RunningMember member =
+                RunningMember.launch(LaunchSettings.of(config), Metrics.NONE, adapters, new StartWaits())) {
             member.awaitReady();
             Doctor.at(m1.url).finds();
             free.set(0);

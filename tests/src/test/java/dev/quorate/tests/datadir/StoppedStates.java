@@ -23,6 +23,7 @@ import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.ConvertedStore;
 import dev.quorate.server.datadir.KeyIndexFile;
@@ -77,7 +78,7 @@ final class StoppedStates {
 
     static RunningMember start(MemberConfig config) {
         Adapters adapters = Adapters.INSTALLED.with(Volume.class, VOLUME);
-        return RunningMember.launch(config, Metrics.NONE, false, adapters, new StartWaits())
+        return RunningMember.launch(LaunchSettings.of(config), Metrics.NONE, adapters, new StartWaits())
                 .awaitReady();
     }
 

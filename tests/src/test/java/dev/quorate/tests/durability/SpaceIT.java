@@ -18,6 +18,7 @@ import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.text.TextSettings;
 import dev.quorate.server.datadir.Volume;
@@ -314,7 +315,10 @@ class SpaceIT {
             return Math.max(0, free);
         });
         RunningMember member = RunningMember.launch(
-                config, new ActionLog(name), false, Adapters.INSTALLED.with(Volume.class, volume), new StartWaits());
+                LaunchSettings.of(config),
+                new ActionLog(name),
+                Adapters.INSTALLED.with(Volume.class, volume),
+                new StartWaits());
         members.add(member);
         return member.awaitReady();
     }

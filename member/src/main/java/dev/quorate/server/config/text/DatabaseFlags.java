@@ -6,6 +6,7 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.LogDatabase;
 import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.InvalidSettingException;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -126,10 +127,11 @@ public final class DatabaseFlags {
     }
 
     /** Throws an {@link InvalidSettingException} that names each changed setting that only a Raft member has. */
-    public static void refuseRaftSettings(MemberConfig config) {
+    public static void refuseRaftSettings(LaunchSettings settings) {
+        MemberConfig config = settings.config();
         Declarations defaults = TextSettings.declared();
         Declarations actual = new Declarations();
-        MemberFlags.read(actual, config); // declares the values of this configuration as defaults
+        MemberFlags.read(actual, settings); // declares these values as defaults
         List<String> found = new ArrayList<>();
         for (Setting setting : actual.all()) {
             String reason = whyUnused(setting);

@@ -13,6 +13,7 @@ import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.ConsensusConfig;
 import dev.quorate.server.config.CorruptionConfig;
 import dev.quorate.server.config.InvalidSettingException;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.LeaseConfig;
 import dev.quorate.server.config.MaintenanceConfig;
 import dev.quorate.server.config.MemberConfig;
@@ -44,12 +45,13 @@ public final class MemberFlags {
     /**
      * Settings of a member.
      *
-     * @param config the configuration
-     * @param discardsV2Data whether the member may discard the data of etcd's v2 store
      * @param gates the feature gates that are set, by name
      */
-    public record Result(
-            MemberConfig config, boolean discardsV2Data, Map<String, Boolean> gates, DatabaseFlags database) {}
+    public record Result(LaunchSettings settings, Map<String, Boolean> gates, DatabaseFlags database) {
+        public MemberConfig config() {
+            return settings.config();
+        }
+    }
 
     private MemberFlags(Declarations in) {
         this.in = in;
@@ -66,11 +68,19 @@ public final class MemberFlags {
      * @param now provides the defaults
      * @throws InvalidSettingException if a value is not allowed
      */
-    public static Result read(Declarations in, MemberConfig now) {
+    public static Result read(Declarations in, LaunchSettings now) {
         return new MemberFlags(in).read(now);
     }
 
-    private Result read(MemberConfig now) {
+    /**
+     * Like {@link #read(Declarations, LaunchSettings)}, with the defaults of the settings outside the configuration.
+     */
+    public static Result read(Declarations in, MemberConfig now) {
+        return read(in, LaunchSettings.of(now));
+    }
+
+    private Result read(LaunchSettings before) {
+        MemberConfig now = before.config();
         String name = in.flag("name", "Member name. Must be unique in a Raft cluster.")
                 .text(now.name());
         StorageConfig storage = storage(now.storage());
@@ -93,7 +103,10 @@ public final class MemberFlags {
             in.warn("--feature-gates " + FeatureGate.TXN_MODE_WRITE_WITH_SHARED_BUFFER.text() + "=" + unserved
                     + " has no effect: transactions copy no write buffer");
         }
-        return new Result(config, discardsV2Data, gates, database);
+        LaunchSettings settings = before.withConfig(config)
+                .withDiscardsV2Data(discardsV2Data || before.discardsV2Data())
+                .withNamedEngine(in.get("storage").isGiven() ? storage.engine() : before.namedEngine());
+        return new Result(settings, gates, database);
     }
 
     private StorageConfig storage(StorageConfig now) {

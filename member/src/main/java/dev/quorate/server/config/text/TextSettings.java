@@ -4,6 +4,7 @@ package dev.quorate.server.config.text;
 import dev.quorate.log.Logs;
 import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.InvalidSettingException;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -97,6 +98,12 @@ public final class TextSettings {
     /** Like {@link #applyTo}, but also returns the settings that are not part of the configuration. */
     @API(status = API.Status.INTERNAL)
     public MemberFlags.Result resultFor(MemberConfig base) {
+        return resultFor(LaunchSettings.of(base));
+    }
+
+    /** Like {@link #resultFor(MemberConfig)}, but the base also provides the settings outside the configuration. */
+    @API(status = API.Status.INTERNAL)
+    public MemberFlags.Result resultFor(LaunchSettings base) {
         Declarations in = new Declarations(values);
         MemberFlags.Result result = MemberFlags.read(in, base);
         List<String> all = new ArrayList<>(warnings);

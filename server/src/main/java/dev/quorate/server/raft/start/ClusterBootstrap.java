@@ -12,6 +12,7 @@ import dev.quorate.raft.spi.HardState;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.UrlLists;
 import dev.quorate.server.feature.MemberFeature;
@@ -44,10 +45,10 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
      *
      * @throws BootException if the settings contradict each other or the existing cluster
      */
-    static ClusterBootstrap of(MemberConfig configured, RemoteMembers others) {
-        MemberConfig config = others.discover(configured);
+    static ClusterBootstrap of(LaunchSettings settings, RemoteMembers others) {
+        MemberConfig config = others.discover(settings.config());
         return config.cluster().initialState() == ClusterConfig.State.NEW
-                ? ofNew(config, others)
+                ? ofNew(settings.withConfig(config), others)
                 : ofExisting(config, others);
     }
 
@@ -116,7 +117,8 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
                 + " and --initial-cluster-token that its cluster was bootstrapped with");
     }
 
-    private static ClusterBootstrap ofNew(MemberConfig config, RemoteMembers others) {
+    private static ClusterBootstrap ofNew(LaunchSettings settings, RemoteMembers others) {
+        MemberConfig config = settings.config();
         ClusterBootstrap newCluster = ofNew(config);
         long self = newCluster.identity.memberId();
         for (Member other : newCluster.known) {
@@ -124,7 +126,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
                 others.find(other.peerUrls(), RemoteMembers.OPTIONAL_TIMEOUT_NANOS)
                         .ifPresent(found -> {
                             newCluster.checkIsNew(config, found);
-                            if (others.isEmbedded()) {
+                            if (settings.embedded()) {
                                 StoreGuard.refuseIfPlain(config, other, found);
                             }
                         });

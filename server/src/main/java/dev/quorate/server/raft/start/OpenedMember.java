@@ -78,7 +78,7 @@ final class OpenedMember implements StartupSequence.Opened {
         });
         host.restored(member);
         machine.checkPeersReachable(stored, member);
-        if (machine.remote().isEmbedded()) {
+        if (member.settings().launch().embedded()) {
             StoreGuard.refuseIfMisplaced(stored);
         }
         TimelineExchange exchange = parts.own(new TimelineExchange(

@@ -23,7 +23,6 @@ import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.corruption.InitialCheck;
 import dev.quorate.server.corruption.MemberHashes;
 import dev.quorate.server.corruption.PeerHash;
-import dev.quorate.server.runtime.Hosting;
 import dev.quorate.server.runtime.StartWaits;
 import dev.quorate.server.runtime.SystemClock;
 import java.util.List;
@@ -127,11 +126,6 @@ final class RemoteMembers {
             return CompletableFuture.failedFuture(new BootException("no peer transport is on the class path"));
         }
         return provider.ask(url, name, request, tls, sockets, timeoutNanos).toCompletableFuture();
-    }
-
-    /** Returns whether this member runs inside an application, and so has to look for other stores. */
-    boolean isEmbedded() {
-        return adapters.passed(Hosting.class).isPresent();
     }
 
     /** Like {@code join}, but an interrupt ends the wait and the call. */

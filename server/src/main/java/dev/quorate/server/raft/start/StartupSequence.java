@@ -8,7 +8,7 @@ import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.app.Member;
-import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.feature.MemberFeature.KnownCluster;
 import dev.quorate.server.feature.RestoredMember;
@@ -78,14 +78,14 @@ final class StartupSequence {
     private StartupSequence() {}
 
     /** @param features are prepared already */
-    static Started run(MemberConfig config, List<MemberFeature> features, Ports ports) throws IOException {
+    static Started run(LaunchSettings settings, List<MemberFeature> features, Ports ports) throws IOException {
         StoredMember stored = ports.openStorage(() -> clusterOf(features)
-                .map(known -> ClusterBootstrap.of(config, known))
+                .map(known -> ClusterBootstrap.of(settings.config(), known))
                 .orElseGet(ports::findCluster));
         ClusterBootstrap.Identity ids = stored.identity();
         Opened opened = ports.openAdapters(stored);
         MemberAssembly assembly = MemberAssembly.restore(
-                new MemberSettings(ids.clusterId(), ids.memberId(), config, opened.isOnHeap(), LogKind.RAFT),
+                new MemberSettings(ids.clusterId(), ids.memberId(), settings, opened.isOnHeap(), LogKind.RAFT),
                 opened.ports(),
                 stored.indexFile());
         Member member = assembly.member();

@@ -86,14 +86,15 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
                         .toList();
         Kind kind = listed.isEmpty() || config.cluster().forceNew() ? Kind.MEMBER : kindOf(stored, founders);
         StoreClaim own = claim(config, kind, stored.identity());
+        boolean embedded = member.settings().launch().embedded();
         boolean listens = !config.peers().listenUrls().isEmpty();
-        if (remote.isEmbedded() && !listens && kind == Kind.STARTING_PLAIN) { // the others could not find it
+        if (embedded && !listens && kind == Kind.STARTING_PLAIN) { // the others could not find it
             throw new BootException("data dir " + config.storage().dataDir() + " holds a store that has run alone, and"
                     + " its name " + config.name() + " is not in initial-cluster. To grow this store into the cluster,"
                     + " set name to one of " + config.seeds().members().keySet() + ", and start all with"
                     + " autopilot=true. To keep it apart, remove initial-cluster");
         }
-        urls = remote.isEmbedded() && listens ? listed : List.of();
+        urls = embedded && listens ? listed : List.of();
         check = new StoreCheck(urls.isEmpty() ? own.serving() : own, urls);
     }
 

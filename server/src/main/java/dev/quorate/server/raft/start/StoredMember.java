@@ -16,7 +16,6 @@ import dev.quorate.raft.log.MemoryLog;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalOptions;
-import dev.quorate.raft.log.WalSurvey;
 import dev.quorate.raft.node.LogLimits;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.HardState;
@@ -28,10 +27,8 @@ import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.StorageConfig;
 import dev.quorate.server.datadir.DataDir;
-import dev.quorate.server.datadir.DirectoryLock;
 import dev.quorate.server.datadir.MemberRows;
 import dev.quorate.server.datadir.StorageEngines;
-import dev.quorate.server.datadir.V2Data;
 import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.digest.ComparisonRecord;
 import dev.quorate.server.digest.Quarantine;
@@ -44,7 +41,6 @@ import dev.quorate.server.timeline.io.TimelineFile;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -83,7 +79,7 @@ record StoredMember(
      */
     static StoredMember open(
             MemberConfig config,
-            V2Data v2,
+            StartingDirectory starting,
             Supplier<ClusterBootstrap> cluster,
             Adapters adapters,
             EngineContext context,
@@ -92,15 +88,11 @@ record StoredMember(
         StorageEngineProvider provider = StorageEngines.named(config.storage().engine(), adapters);
         Path directory = config.storage().dataDir();
         if (provider.durable()) {
-            DataDir.resumeReplacement(directory);
-            StaleLog.check(config.storage());
-            v2.checkIfForeign();
+            starting.check();
             DataDir.checkEngine(directory, provider.name());
             boolean hadStore = DataDir.storedEngine(directory).isPresent();
             ClusterBootstrap bootstrap = DataDir.holdsLog(config.storage()) ? null : cluster.get();
-            DirectoryLock lock = adapters.passed(DirectoryLock.class).orElse(null);
-            DataDir dataDir =
-                    parts.own(DataDir.open(directory, config.storage().walDir().orElse(null), lock));
+            DataDir dataDir = parts.own(starting.open());
             Path folder = dataDir.store(provider.name());
             long keptBytes = logLimits(config, context.memory()).catchUpBytesMax();
             WalContent content;
@@ -108,7 +100,7 @@ record StoredMember(
                 content = preview == null ? null : readLog(dataDir, preview, keptBytes, starts);
             }
             StorageEngine engine = parts.own(provider.open(folder, Buckets.ALL, context));
-            v2.checkIfUnversioned(engine);
+            starting.checkStore(engine);
             if (content == null) {
                 content = readLog(dataDir, engine, keptBytes, starts);
             }
@@ -343,46 +335,6 @@ record StoredMember(
         } catch (IOException e) {
             log.close();
             throw new BootException("cannot write to data dir " + storage.dataDir() + ": " + FailureText.of(e), e);
-        }
-    }
-
-    /** Refuses a {@code --wal-dir} whose log a migration has replaced by one inside the data directory. */
-    static final class StaleLog {
-        private StaleLog() {}
-
-        /**
-         * Checks a member that has a log in both places. The separate log is accepted only if it continues the inner
-         * one: Quorate has written it, and its last snapshot is not older.
-         */
-        static void check(StorageConfig config) {
-            Path inner = config.dataDir().resolve("member").resolve("wal");
-            Path separate = config.walDir().orElse(inner);
-            if (separate.equals(inner) || new WalSurvey(inner).isEmpty()) {
-                return;
-            }
-            WalSurvey log = new WalSurvey(separate);
-            if (log.isEmpty() || isSame(inner, separate)) {
-                return;
-            }
-            if (!log.endsWithOwnRecord() || snapshotIndex(separate) < snapshotIndex(inner)) {
-                throw new BootException("both " + inner + " and --wal-dir " + separate + " hold a log. After"
-                        + " \"quoratectl migrate\", the first one is current: start without --wal-dir, or move its files"
-                        + " to an empty --wal-dir. Otherwise move the outdated log aside");
-            }
-        }
-
-        private static long snapshotIndex(Path log) {
-            return Wal.read(log, Long.MAX_VALUE, 0)
-                    .map(content -> content.snapshot().index())
-                    .orElse(0L);
-        }
-
-        private static boolean isSame(Path one, Path other) {
-            try {
-                return Files.isSameFile(one, other);
-            } catch (IOException e) {
-                throw new BootException("cannot read " + other + ": " + FailureText.of(e), e);
-            }
         }
     }
 }

@@ -11,6 +11,7 @@ import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.StartWaits;
 import java.util.List;
@@ -44,7 +45,7 @@ class ClusterBootstrapTest {
 
     private ClusterBootstrap found(MemberConfig config) {
         return ClusterBootstrap.of(
-                config,
+                LaunchSettings.of(config),
                 new RemoteMembers(
                         peers, null, PeerSockets.DEFAULTS, 1_000_000_000L, Adapters.INSTALLED, new StartWaits()));
     }

@@ -7,6 +7,7 @@ import dev.quorate.raft.node.RaftNode;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.app.Member;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.feature.MemberFeature;
@@ -46,7 +47,8 @@ public final class SimulatedStartup {
     /** Starts a member whose autopilot has found its cluster, or one without features that runs alone. */
     public static Started run(MemberConfig config, List<MemberFeature> features, Host host) {
         try {
-            StartupSequence.Started started = StartupSequence.run(config, features, new Adapter(config, host));
+            StartupSequence.Started started =
+                    StartupSequence.run(LaunchSettings.of(config), features, new Adapter(config, host));
             return new Started(started.member(), started.node(), started.join());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
