@@ -9,8 +9,8 @@
 
   <properties>
     <module.name>dev.quorate.server</module.name>
-    <!-- MemberStart writes to stderr while logging is off. -->
-    <forbidden.excluded>dev/quorate/server/embed/MemberStart.class</forbidden.excluded>
+    <!-- StartupWait writes to stderr while logging is off. -->
+    <forbidden.excluded>dev/quorate/server/embed/StartupWait.class</forbidden.excluded>
   </properties>
 
   <dependencies>

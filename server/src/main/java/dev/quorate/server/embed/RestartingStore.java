@@ -91,7 +91,7 @@ final class RestartingStore {
         long begin = nanos.getAsLong();
         for (Duration left = limit; ; left = limit.minusNanos(nanos.getAsLong() - begin)) {
             try {
-                return new MemberStart(series::launch).awaitReady(left);
+                return new StartupWait(series::launch).awaitReady(left);
             } catch (BootException e) {
                 if (!Recovery.isRejoin(e.getCause(), series.hasAutopilot())) {
                     throw e;

@@ -159,14 +159,14 @@ class DatabaseStartupTest {
     @EnumSource(names = {"UNAVAILABLE", "UNUSABLE"})
     void waitsForTheDatabaseAndNamesTheCause(Kind kind) {
         database.failWith(new SharedLogException(kind, "the cause", "the remedy"));
-        MemberStart start = new MemberStart(instance()::run);
+        StartupWait start = new StartupWait(instance()::run);
         try {
             await(() -> start.awaited().contains("the cause; the remedy"));
             assertThatThrownBy(() -> instance().start(Duration.ofMillis(1)))
                     .hasMessageContaining("it waits for the database")
                     .hasMessageNotContaining("majority");
             database.failWith(null);
-            assertThat(start.awaitReady(MemberStart.UNLIMITED).ready()).isCompleted();
+            assertThat(start.awaitReady(StartupWait.UNLIMITED).ready()).isCompleted();
         } finally {
             start.abandon();
         }

@@ -232,7 +232,7 @@ class EngineSwapTest {
                         .hasMessageContaining("abandoned");
             }
         }));
-        MemberStart start = new MemberStart(waits -> {
+        StartupWait start = new StartupWait(waits -> {
             starting.complete(waits);
             return builder.run(waits);
         });

@@ -20,10 +20,10 @@ import org.slf4j.Logger;
  * A startup that ends at an interrupt of its caller, at a timeout or at the shutdown of the JVM, and that reports a
  * long wait. It runs on a thread of its own, so that the interrupt of the caller closes no file.
  */
-final class MemberStart {
+final class StartupWait {
     static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
-    private static final Logger LOG = Logs.of(MemberStart.class);
+    private static final Logger LOG = Logs.of(StartupWait.class);
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     /** A shorter wait is normal, and a shutdown hook may itself open a store. */
     private static final int LONG_WAIT_SECONDS = 3;
@@ -33,7 +33,7 @@ final class MemberStart {
     private final StartWaits waits = new StartWaits();
     private final CompletableFuture<RunningMember> launched;
 
-    MemberStart(Function<StartWaits, RunningMember> launch) {
+    StartupWait(Function<StartWaits, RunningMember> launch) {
         LOG.atInfo().addKeyValue("quorate-version", BuildVersion.TEXT).log("starting an embedded member");
         launched =
                 CompletableFuture.supplyAsync(() -> launch.apply(waits), task -> runOnNewThread("quorate-start", task));
