@@ -5,9 +5,7 @@ import dev.quorate.api.snapshot.ObjectStore.TransientException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
-import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.line.Arguments;
-import dev.quorate.files.DurableFiles;
 import dev.quorate.server.backup.BackupTimelines;
 import dev.quorate.server.backup.RestoreContext;
 import dev.quorate.server.backup.RestorePoint;
@@ -25,7 +23,6 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -42,10 +39,7 @@ final class BackupRestore {
     private final Console console;
     private final @Nullable TimelineId timeline;
     private final @Nullable OffsetDateTime time;
-    private volatile boolean interrupted;
-    private BackupFetch.@Nullable Step step;
-    private boolean slow; // whether a step has shown its progress
-    private Progress progress;
+    private final ScratchWork scratchWork;
     private int failuresMax = 3; // until the location has been listed, since its URL may be wrong
 
     private interface Work {
@@ -69,7 +63,7 @@ final class BackupRestore {
         }
         Instant now = Instant.ofEpochMilli(console.timer().wallMillis());
         time = arguments.isSet("time") ? TypedTime.parse(arguments.text("time"), ZoneId.systemDefault(), now) : null;
-        progress = new Progress(console, "fetch");
+        scratchWork = new ScratchWork(console);
     }
 
     void fetch() throws IOException {
@@ -160,11 +154,9 @@ final class BackupRestore {
             console.timer().pause(pause.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            interrupted = true;
-        }
-        if (interrupted) {
             throw new ExitException(ExitException.INTERRUPTED, "interrupted");
         }
+        scratchWork.requireNoSignal();
     }
 
     static void download(Runnable task) {
@@ -190,22 +182,8 @@ final class BackupRestore {
                 RestorePoint point = choose(timelines);
                 timelines.others().forEach(this::warn); // they may have later writes
                 point.warning().ifPresent(this::warn);
-                Path scratch = Files.createTempDirectory(parent, "quorate-fetch-");
-                try {
-                    console.user().onEnd(() -> {
-                        interrupted = true;
-                        delete(scratch); // the download may hang, and a second signal skips the finally block
-                    });
-                    work.run(timelines, point, scratch);
-                } catch (IOException | RuntimeException e) {
-                    explain(e, parent);
-                    throw e;
-                } finally {
-                    String failure = delete(scratch);
-                    if (!failure.isEmpty()) {
-                        warn("cannot delete " + scratch + ": " + failure);
-                    }
-                }
+                String remedy = arguments.count() == 1 ? ": name another directory with --temp-dir" : "";
+                scratchWork.run(parent, "quorate-fetch-", remedy, scratch -> work.run(timelines, point, scratch));
             }
         });
     }
@@ -219,20 +197,9 @@ final class BackupRestore {
                 : timelines.latest(timeline);
     }
 
-    private void explain(Exception failure, Path parent) {
-        if (interrupted) {
-            throw new ExitException(ExitException.INTERRUPTED, "interrupted");
-        } else if (FailureText.isFullDisk(failure)) {
-            throw new ExitException(
-                    ExitException.FAILED,
-                    FailureText.of(failure) + "; " + parent + " needs room for twice the store"
-                            + (arguments.count() == 1 ? ": name another directory with --temp-dir" : ""));
-        }
-    }
-
     private LogMark write(BackupTimelines timelines, RestorePoint point, Path file, Path scratch) throws IOException {
-        LogMark reached = BackupFetch.write(point, file, scratch, "bbolt", this::show);
-        progress.end();
+        LogMark reached = BackupFetch.write(point, file, scratch, "bbolt", scratchWork);
+        scratchWork.endProgress();
         console.out()
                 .println("restored revision " + reached.revision() + " of " + BackupCommands.time(reached.millis())
                         + ", timeline " + point.timelineId() + ", from " + point.backup() + " and "
@@ -253,31 +220,6 @@ final class BackupRestore {
                 .filter(span -> span.timeline().equals(point.timelineId()))
                 .map(BackupTimelines.Span::last)
                 .reduce(point.start(), (one, other) -> other.index() >= one.index() ? other : one);
-    }
-
-    private void show(BackupFetch.Step current, long done, long total) {
-        if (interrupted) {
-            throw new ExitException(ExitException.INTERRUPTED, "interrupted");
-        } else if (current != step) {
-            progress.end();
-            slow |= progress.isShown();
-            if (slow && current == BackupFetch.Step.INDEX) { // it reports no progress of its own
-                console.err().println("building the key index").flush();
-            }
-            progress = new Progress(console, current.name().toLowerCase(Locale.ROOT));
-            step = current;
-        }
-        progress.update(total > 0 ? Math.min(done, total) : done, total);
-    }
-
-    /** Returns the failure, or an empty text. */
-    private synchronized String delete(Path scratch) {
-        try {
-            DurableFiles.deleteTree(scratch);
-            return "";
-        } catch (IOException e) {
-            return FailureText.of(e);
-        }
     }
 
     private void warn(String problem) {

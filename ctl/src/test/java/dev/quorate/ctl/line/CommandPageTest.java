@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Test;
 
 /** Generates the reference in {@code docs/operators/command-line.md} from the declarations of the commands. */
 class CommandPageTest {
-    /** Commands that {@code compat/etcdctl} has, but etcd's own etcdctl does not. */
-    private static final Set<String> ALSO = Set.of("lease prune", "migrate", "snapshot restore", "snapshot status");
+    /** Commands that {@code compat/etcdctl} has, but that etcd's own etcdctl lacks, wholly or in part. */
+    private static final Set<String> ALSO =
+            Set.of("lease prune", "migrate", "snapshot restore", "snapshot save", "snapshot status");
 
     @Test
     void listsTheCommandsThatEtcdctlLacks() throws IOException {

@@ -45,7 +45,8 @@ public final class MemberCheck {
         if (!source.endsWith("member/snap/db")) {
             return Optional.empty();
         } else if (!Files.isDirectory(wal)) {
-            return Optional.of(snapshot + " may lack the last writes of its member, whose WAL is not in " + wal);
+            return Optional.of(snapshot + " may lack the last writes of its member, whose WAL is not in " + wal
+                    + ". To keep them, use \"quoratectl snapshot save FILE --data-dir DIR --wal-dir WAL\"");
         }
         try (SnapshotFile file = format.openUnverified(source)) {
             long applied = ReceivedSnapshots.index(file);
@@ -55,8 +56,8 @@ public final class MemberCheck {
                 return Optional.empty();
             }
             return Optional.of(snapshot + " ends at entry " + applied + ", but " + wal + " has entries up to " + last
-                    + ", which may be acknowledged writes. To keep them, unless the member was removed, save a snapshot"
-                    + " of a separate member on a copy; see docs/operators/disaster-recovery.md#retained-data");
+                    + ", which may be acknowledged writes. To keep them, use the file from \"quoratectl snapshot save"
+                    + " FILE --data-dir " + source.resolve("../../..").normalize() + "\" instead");
         } catch (SnapshotException | WalDamagedException | UncheckedIOException e) {
             return Optional.of("cannot check whether " + wal + " has later writes: " + FailureText.of(e));
         }

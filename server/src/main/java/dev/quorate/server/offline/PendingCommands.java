@@ -14,6 +14,9 @@ import java.util.List;
 
 /** Applies the commands that a stopped member has in its log but not in its store, as its next start would. */
 final class PendingCommands {
+    /** The member's own quota is not known. */
+    static final MemberConfig UNLIMITED = MemberConfig.DEFAULTS.withService(service -> service.withQuotaBytes(-1));
+
     private PendingCommands() {}
 
     /**
@@ -23,9 +26,8 @@ final class PendingCommands {
      */
     static void apply(StorageEngine engine, List<Entry> entries, Clock clock) {
         entries.forEach(PendingCommands::requireApplicable);
-        MemberConfig unlimited = MemberConfig.DEFAULTS.withService(service -> service.withQuotaBytes(-1));
         try (Threads threads = new Threads(LogReplay.FAULTS)) {
-            LogReplay.apply(engine, entries, unlimited, LogReplay.environment(clock, threads.timer()));
+            LogReplay.apply(engine, entries, UNLIMITED, LogReplay.environment(clock, threads.timer()));
         }
     }
 

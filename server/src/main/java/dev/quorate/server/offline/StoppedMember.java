@@ -186,9 +186,23 @@ public final class StoppedMember implements AutoCloseable {
      */
     @API(status = API.Status.INTERNAL)
     public void checkLog(Consumer<String> warnings) {
+        checkedLog(warnings);
+    }
+
+    /** Checks like {@link #checkLog}, and returns the log with only its last entry. */
+    WalContent checkedLog(Consumer<String> warnings) {
         WalContent log = readLog();
         dataDir.requireContinuation(log, appliedIndex());
         log.tornTail().or(log::missingSuccessor).ifPresent(warnings);
+        return log;
+    }
+
+    DataDir dataDir() {
+        return dataDir;
+    }
+
+    StorageEngine engine() {
+        return engine;
     }
 
     /** Returns the index of the last entry that the store contains. */

@@ -42,9 +42,8 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
     public static final String REFUSED = "force-new-cluster is refused, and the data is unchanged: ";
 
     /** The remedy for a member that {@linkplain #isRemoved was removed}. */
-    public static final String REMOVED = "the log has the removal of this member. Use another member, or restore this"
-            + " store: on a copy of the data dir, run \"quoratectl storage convert --to=bbolt\", then \"quoratectl"
-            + " snapshot restore member/snap/db --skip-hash-check\". That loses the writes that are only in the WAL";
+    public static final String REMOVED = "the log has the removal of this member. Use another member, or save this"
+            + " one with \"quoratectl snapshot save FILE --data-dir DIR\", and restore that file as a new cluster";
 
     public long commitIndex() {
         return Math.max(log.state().commit(), applied);

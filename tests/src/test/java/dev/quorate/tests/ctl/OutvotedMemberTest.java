@@ -10,6 +10,7 @@ import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.datadir.DifferencesFile;
 import dev.quorate.server.digest.ComparisonRecord;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.tests.harness.CommandLines;
 import dev.quorate.tests.harness.Program;
 import java.nio.file.Path;
 import java.util.List;
@@ -134,8 +135,11 @@ class OutvotedMemberTest extends EmbeddedNodes {
         String restore = "snapshot restore " + work.resolve(odd.name + "/member/snap/db")
                 + " --skip-hash-check --data-dir " + work.resolve("restored");
         assertThat(run(odd.url, restore).err()).contains("lift-verdict " + id);
+        String save = "quoratectl snapshot save " + file + dataDir(odd);
+        assertThat(new CommandLines(() -> {}).run(save, work)).startsWith("1 ").contains("lift-verdict " + id);
         succeeds(odd.url, "lift-verdict " + id + dataDir(odd));
         succeeds(odd.url, "lift-verdict " + id + dataDir(odd));
+        assertThat(new CommandLines(() -> {}).run(save, work)).startsWith("0 ");
         succeeds(odd.url, restore);
         odd.launch().put("after", 1);
         succeeds(odd.url, "snapshot save " + file);

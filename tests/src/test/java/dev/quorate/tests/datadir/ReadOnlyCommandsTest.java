@@ -42,6 +42,7 @@ class ReadOnlyCommandsTest {
     private static List<String> commands(String target, String flags) {
         return List.of(
                 "quoratectl storage check DIR/data" + flags,
+                "quoratectl snapshot save DIR/../saved.db --data-dir DIR/data" + flags,
                 "quoratectl storage convert DIR/data --dry-run --to " + target + flags,
                 "etcdutl defrag --data-dir DIR/data --dry-run" + flags,
                 "etcdutl migrate --data-dir DIR/data --target-version 3.6 --dry-run" + flags);

@@ -2,6 +2,7 @@
 package dev.quorate.tests.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
@@ -14,6 +15,7 @@ import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
+import dev.quorate.raft.spi.HardState;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandHeader;
 import dev.quorate.schema.Commands;
@@ -32,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** A stopped member of two has entries after its commit index. Only a forced start commits them. */
+/** A stopped member of two has entries after its commit index. A forced start and a snapshot keep them. */
 @Tag("slow")
 class UncommittedTailTest {
     static final List<String> ENGINES = Members.ENGINES;
@@ -62,6 +64,8 @@ class UncommittedTailTest {
         put("third");
         appendTail();
 
+        assertThat(assertSnapshotHas("committed", "first", "second", "third"))
+                .contains("may have later writes", "entry " + (log.lastIndex() + 5) + " of term " + log.lastTerm());
         assertForcedStartHas(engine, "committed", "first", "second", "third");
     }
 
@@ -74,7 +78,32 @@ class UncommittedTailTest {
         put("second");
         appendTail();
 
+        assertThat(assertSnapshotHas("committed", "first")).contains("before an uncommitted removal");
         assertForcedStartHas(engine, "committed", "first");
+    }
+
+    @Test
+    void snapshotLacksEntriesThatLaterOnesHaveReplaced() {
+        create("h2");
+        List.of("replaced", "dropped", "dropped too").forEach(this::put);
+        appendTail();
+        tail.clear();
+        put("first"); // of the same term, as after a forced start
+        put("second");
+        appendTail();
+
+        assertSnapshotHas("committed", "first", "second");
+    }
+
+    @Test
+    void removedMemberIsSavedAsItsRefusalSays() {
+        create("h2");
+        put("first");
+        change(ConfChange.Type.REMOVE_NODE, log.memberId(), Bytes.EMPTY);
+        appendTail(new HardState(log.state().term(), log.state().vote(), log.lastIndex() + 2));
+
+        assertThatThrownBy(() -> assertForcedStartHas("h2")).hasMessageContaining("snapshot save FILE --data-dir DIR");
+        assertThat(assertSnapshotHas("committed", "first")).contains("may have later writes");
     }
 
     @Test
@@ -102,7 +131,7 @@ class UncommittedTailTest {
 
         assertThat(new CommandLines(() -> {}).run(restore + "incomplete", work))
                 .startsWith("0 warning: ")
-                .contains("up to " + (log.lastIndex() + 1), "#retained-data");
+                .contains("up to " + (log.lastIndex() + 1), "snapshot save FILE --data-dir " + data());
         assertThat(new CommandLines(() -> {}).run("quoratectl export --snapshot DIR/member/snap/db", data()))
                 .startsWith("0 ")
                 .contains("may be acknowledged writes");
@@ -143,6 +172,10 @@ class UncommittedTailTest {
     }
 
     private void appendTail() {
+        appendTail(log.state());
+    }
+
+    private void appendTail(HardState state) {
         WalOptions options = new WalOptions(
                 data().resolve("member/wal"),
                 data().resolve("member/snap"),
@@ -151,9 +184,22 @@ class UncommittedTailTest {
                 false,
                 () -> Bytes.EMPTY,
                 Wal.Observer.NONE);
-        try (Wal wal = Wal.open(options, log)) {
-            wal.append(tail, log.state());
+        try (Wal wal = Wal.open(options, Wal.read(data().resolve("member/wal")).orElseThrow())) {
+            wal.append(tail, state);
         }
+    }
+
+    /** Saves and restores the member, and returns the output of the first command. */
+    private String assertSnapshotHas(String... expected) {
+        CommandLines lines = new CommandLines(() -> {});
+        String output = lines.run("quoratectl snapshot save DIR/saved.db --data-dir DIR/data", work);
+        assertThat(output).startsWith("0 ");
+        assertThat(lines.run("quoratectl snapshot restore DIR/saved.db --data-dir DIR/restored", work))
+                .startsWith("0 ");
+        try (EmbeddedMember member = EmbeddedMember.on(work.resolve("restored")).start()) {
+            assertThat(keys(member, false)).containsExactly(expected);
+        }
+        return output;
     }
 
     private void assertUncommittedAfterStart(String engine) {

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.ctl.offline;
+
+import dev.quorate.ctl.io.Console;
+import dev.quorate.ctl.io.ExitException;
+import dev.quorate.ctl.line.Arguments;
+import dev.quorate.ctl.line.Flag;
+import dev.quorate.ctl.session.GlobalFlags;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.offline.MemberSnapshot;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apiguardian.api.API;
+
+/** {@code snapshot save --data-dir}: saves a stopped member. */
+@API(status = API.Status.INTERNAL)
+public final class MemberSave {
+    private MemberSave() {}
+
+    public static Flag[] flags() {
+        return new Flag[] {DataDirs.DATA_DIR, DataDirs.WAL_DIR};
+    }
+
+    /** Returns whether a command line names a directory instead of a server. */
+    public static boolean isAsked(Arguments arguments) {
+        return Stream.of(flags()).anyMatch(flag -> arguments.flag(flag.name()) != null && arguments.isSet(flag.name()));
+    }
+
+    /** Writes the file, which appears complete, verified and durable. */
+    public static void write(Arguments arguments, Console console, Path file) throws IOException {
+        List<String> unused = Stream.concat(
+                        Stream.of("latest"), Stream.of(GlobalFlags.all()).map(Flag::name))
+                .filter(arguments::isSet)
+                .toList();
+        if (arguments.text(DataDirs.DATA_DIR.name()).isEmpty()) {
+            throw ExitException.badArguments("saving a stopped member needs --data-dir");
+        } else if (!unused.isEmpty()) {
+            throw ExitException.badArguments("--data-dir contacts no server: remove --" + String.join(", --", unused));
+        }
+        Failures.report("no snapshot was saved: ", "", () -> {
+            Path data = DataDirs.named(arguments);
+            Path wal = DataDirs.walDir(arguments);
+            Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
+            for (Path own : wal == null ? List.of(DataDir.member(data)) : List.of(DataDir.member(data), wal)) {
+                if (Files.exists(own) && parent.toRealPath().startsWith(own.toRealPath())) {
+                    throw new IllegalArgumentException("name a file outside " + own + ", which must stay unchanged");
+                }
+            }
+            List<String> warnings = new ArrayList<>();
+            ScratchWork work = new ScratchWork(console);
+            work.run(parent, "quorate-save-", ": name a file on another disk", scratch -> {
+                DurableFiles.replace(new MemberSnapshot(data, scratch, work, warnings::add).write(wal), file);
+                work.endProgress();
+            });
+            warnings.forEach(text -> console.err().println("warning: " + text));
+        });
+    }
+}
