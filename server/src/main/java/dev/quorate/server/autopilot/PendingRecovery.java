@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.autopilot;
 
+import dev.quorate.server.autopilot.decision.IdentityDecision;
 import dev.quorate.server.autopilot.decision.IntactCopy;
 import dev.quorate.server.autopilot.decision.RecoveryDecision;
 import dev.quorate.server.autopilot.decision.RecoveryDecision.Action;
 import dev.quorate.server.autopilot.decision.RecoveryDecision.Refusal;
 import dev.quorate.server.autopilot.decision.RecoveryDecision.Result;
 import dev.quorate.server.autopilot.decision.RecoveryDecision.Trigger;
+import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
@@ -130,7 +132,7 @@ final class PendingRecovery {
         Steps steps = parts.steps();
         others.putAll(parts.calls().reports(survey));
         if (trigger == Trigger.FLAG) {
-            others.keySet().retainAll(self.seeds().members().keySet());
+            others.values().removeIf(other -> isLearner(other.instance()));
         }
         RecoveryDecision decision = new RecoveryDecision(
                 trigger,
@@ -160,5 +162,12 @@ final class PendingRecovery {
             steps.beginExport(copy);
         }
         return true;
+    }
+
+    /** A voter that is missing from the list of seeds still belongs to a quorum. */
+    private boolean isLearner(Instance other) {
+        return !other.isSeedOf(self.seeds())
+                && !other.votes()
+                && (log == null || !IdentityDecision.isVoterIn(log, other.id()));
     }
 }

@@ -24,6 +24,7 @@ import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.PeerConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.digest.Quarantine;
 import dev.quorate.server.timeline.Position;
@@ -78,7 +79,13 @@ final class Sentences {
     }
 
     static String moved(LocalInstance self) {
-        return otherUrls(self.now().self(), self)
+        Member owner = self.now().self();
+        if (!self.isSeed() && self.peerUrls().equals(PeerConfig.DEFAULTS.advertiseUrls())) {
+            return belongsTo(owner, self) + "it is not in initial-cluster, and so has the default peer URL. Nothing was"
+                    + " changed; list it there again, or set initial-advertise-peer-urls to "
+                    + String.join(",", owner.peerUrls());
+        }
+        return otherUrls(owner, self)
                 + (self.isSeed()
                         ? ". If a majority of the seeds has new addresses, that command finds no quorum. Then stop all"
                                 + " instances, run \"quoratectl recover\" on each seed to see its log, repeat it with"

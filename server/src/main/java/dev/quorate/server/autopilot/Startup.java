@@ -10,6 +10,7 @@ import dev.quorate.server.autopilot.decision.BootstrapDecision.KnownData;
 import dev.quorate.server.autopilot.decision.IdentityDecision;
 import dev.quorate.server.autopilot.decision.JoinDecision;
 import dev.quorate.server.autopilot.decision.JoinDecision.Action;
+import dev.quorate.server.autopilot.decision.RecoveryDecision;
 import dev.quorate.server.autopilot.decision.RecoveryDecision.Trigger;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
@@ -101,6 +102,7 @@ final class Startup implements AutoCloseable {
     private JoinDecision.Memory memory = JoinDecision.Memory.NONE;
     private long listenMillis; // when the peer port was opened, or the pending recovery began
     private boolean toldFounderEmpty; // during this round; guarded by this
+    private boolean hasUnlistedVoter; // remembered, so that the log is not read in each round
     private @Nullable Growth growth;
     private volatile @Nullable PendingRecovery recovery;
     private volatile LogEnd logEnd = LogEnd.UNREAD;
@@ -262,7 +264,8 @@ final class Startup implements AutoCloseable {
     private void decideJoin(Survey survey) {
         if (copies.isOwnDataIntact()
                 && hasListened()
-                && IdentityDecision.takesIdBack(self.now(), self.seeds(), survey, calls.callers(CALLER_ELECTIONS))) {
+                && IdentityDecision.takesIdBack(self.now(), self.seeds(), survey, calls.callers(CALLER_ELECTIONS))
+                && areAllVotersSeeds()) {
             steps.takeIdBack();
             return;
         }
@@ -288,6 +291,16 @@ final class Startup implements AutoCloseable {
                 decideJoin(survey); // the same answers may confirm the founding
             }
         }
+    }
+
+    /** A survey says nothing about a voter that is not listed, from which the cluster may have been recovered. */
+    private boolean areAllVotersSeeds() {
+        if (!hasUnlistedVoter) {
+            SurvivorLog log = ports.store().readLog();
+            hasUnlistedVoter = log != null
+                    && !RecoveryDecision.unlistedUrls(log, self.seeds()).isEmpty();
+        }
+        return !hasUnlistedVoter;
     }
 
     private void leaveIfTold(Survey survey) {

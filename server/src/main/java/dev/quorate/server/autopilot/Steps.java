@@ -172,8 +172,9 @@ final class Steps {
         Map<Long, List<String>> logged = log == null ? Map.of() : log.peerUrls();
         List<String> inLog = logged.getOrDefault(old.id(), List.of());
         boolean asks = old.stage() == Stage.MEMBER && !IdentityDecision.areSame(inLog, self.peerUrls());
-        List<List<String>> atPeers = asks ? urlsAtPeers(old, logged.values()) : List.of();
-        switch (IdentityDecision.afterMove(old, self.peerUrls(), self.isSeed(), inLog, atPeers)) {
+        List<Member> atPeers = asks ? rowsAtPeers(old, logged.values()) : List.of();
+        boolean mayVote = self.isSeed() || IdentityDecision.mayVote(old, log, atPeers);
+        switch (IdentityDecision.afterMove(old, self.peerUrls(), mayVote, inLog, atPeers)) {
             case KEEP -> self.write(old.withSelf(self.member(old.id())));
             case GIVE_UP -> {
                 if (old.stage() == Stage.EMPTY || old.stage() == Stage.REJOINING) {
@@ -191,22 +192,22 @@ final class Steps {
     }
 
     /**
-     * Asks the peers which URLs they have for this member. After a {@code member update}, the leader switches to the
-     * new URL at once, so the entry with the update may never have reached this member's log.
+     * Asks the peers how they list this member. After a {@code member update}, the leader switches to the new URL at
+     * once, so the entry with the update may never have reached this member's log.
      */
-    private List<List<String>> urlsAtPeers(Instance old, Collection<List<String>> logged) {
+    private List<Member> rowsAtPeers(Instance old, Collection<List<String>> logged) {
         Set<String> peers = new LinkedHashSet<>();
         logged.forEach(peers::addAll);
         self.seeds().members().values().forEach(peers::addAll);
         old.members().forEach(row -> peers.addAll(row.peerUrls()));
         peers.removeAll(old.self().peerUrls());
         peers.removeAll(self.peerUrls());
-        List<List<String>> known = new ArrayList<>();
+        List<Member> known = new ArrayList<>();
         for (String url : peers) {
-            if (known.stream().noneMatch(urls -> IdentityDecision.areSame(urls, self.peerUrls()))) {
+            if (known.stream().noneMatch(row -> IdentityDecision.areSame(row.peerUrls(), self.peerUrls()))) {
                 ports.network().membersAt(url).stream()
                         .filter(row -> row.id() == old.id())
-                        .forEach(row -> known.add(row.peerUrls()));
+                        .forEach(known::add);
             }
         }
         return known;

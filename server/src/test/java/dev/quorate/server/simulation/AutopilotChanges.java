@@ -50,11 +50,73 @@ final class AutopilotChanges {
             moveToHttps();
         }
         resize(1 + 2 * world.dice(3));
+        if (seedCount() > 1) {
+            dropVotersFromList();
+        }
         resize(1 + 2 * world.dice(3));
     }
 
+    /**
+     * All instances get a list that omits or misspells some voters, and then the former list again. An embedded
+     * instance that is not listed has the default peer URL.
+     */
+    void dropVotersFromList() {
+        List<Long> ids = seedIds();
+        int kept = 1 + world.dice(seedCount() - 1);
+        boolean misspells = world.dice(2) == 0;
+        InitialCluster edited = InitialCluster.parse(IntStream.range(0, misspells ? seedCount() : kept)
+                .mapToObj(n -> (n < kept ? "app-" : "ap-") + n + "=" + urlOf("app-" + n))
+                .collect(Collectors.joining(",")));
+        for (Pod pod : lastFirst()) {
+            world.kill(pod);
+            pod.seeds = edited;
+            if (pod.seed && !edited.members().containsKey(pod.name)) {
+                pod.url = "http://localhost:2380";
+            }
+            world.pause(world.dice(3));
+        }
+        world.pause(10);
+        pods.forEach(this::restart);
+        world.rules.require(seedIds().equals(ids), "an edited list of seeds costs no voter its id");
+        world.awaitUnderLoad("the former list of seeds leads to a whole cluster", world::isWhole);
+        world.count(Kind.VOTERS_UNLISTED);
+    }
+
+    private List<Long> seedIds() {
+        return pods.stream()
+                .filter(pod -> pod.seed)
+                .map(pod -> pod.directory.memberId())
+                .toList();
+    }
+
+    /** The two former seeds are still voters, and so have a quorum. */
+    void forceOnlySeedOfThree() {
+        rollOut(1);
+        Pod first = lastFirst().get(pods.size() - 1);
+        long clusterId = first.directory.clusterId();
+        world.kill(first);
+        first.force = true;
+        world.pause(20);
+        world.rules.require(first.directory.clusterId() == clusterId, "no recovery is forced beside former seeds");
+    }
+
+    /** A seed that lists only itself cannot tell whether the cluster was recovered from another voter. */
+    void passReadFaultOfOnlySeed() {
+        Pod first = lastFirst().get(pods.size() - 1);
+        long id = first.directory.memberId();
+        pods.stream().filter(pod -> pod != first).forEach(world::stop);
+        world.faults.corrupt(first, true);
+        world.awaitUnderLoad("a corrupt member gives up its id", first.directory::isMarked);
+        world.kill(first);
+        world.faults.endReadFaults();
+        first.seeds = InitialCluster.parse(first.name + "=" + first.url);
+        world.pause(20);
+        world.rules.require(first.directory.memberId() != id, "no id is taken back beside a silent voter");
+        pods.forEach(this::restart);
+        world.awaitUnderLoad("the former list of seeds leads to a whole cluster", world::isWhole);
+    }
+
     void loseOnlySeedOfThree() {
-        resize(3);
         rollOut(1);
         loseOnlySeed(3);
     }
@@ -105,7 +167,7 @@ final class AutopilotChanges {
         }
     }
 
-    private void resize(int count) {
+    void resize(int count) {
         int before = seedCount();
         rollOut(count);
         if (count == 1 && before > 2 && world.dice(2) == 0) {

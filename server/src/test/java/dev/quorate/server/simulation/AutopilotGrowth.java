@@ -155,6 +155,13 @@ final class AutopilotGrowth {
         world.count(Kind.STALE_PLAIN_STORE);
     }
 
+    void checkAdvice(InstanceProcess process) {
+        rules.require(
+                world.faults.hasAimedAtCatchUp() || !process.awaited().contains("majority of the seeds has no data"),
+                "a growth that has lost no directory reports no loss",
+                process);
+    }
+
     /** Called when a process has ended by itself. */
     void stopped(InstanceProcess process, Throwable cause) {
         String text = FailureText.of(cause);

@@ -42,6 +42,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,6 +115,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         URL_REFUSED,
         SEEDS_ADDED,
         SEEDS_REMOVED,
+        VOTERS_UNLISTED,
         JOINED_NEW_HISTORY,
         QUORUM_RECOVERED,
         HISTORY_CHOSEN,
@@ -310,7 +312,8 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
                 && quiet
                 && FailureText.of(cause).contains("put it back")) {
             operator.discardAll(); // it has deleted the backups while the seeds chose one
-        } else if (cause instanceof AutopilotException && FailureText.of(cause).contains("member update")) {
+        } else if (cause instanceof AutopilotException
+                && Stream.of("member update", "has the default peer URL").anyMatch(FailureText.of(cause)::contains)) {
             rules.require(
                     !process.hasWritten && !pod.url.equals("http://" + pod.name + ":2380"),
                     "a wrong URL is refused before any write",
@@ -363,6 +366,9 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
         if (process.node != null && !process.isDead()) {
             rules.hasStatus(process, process.node.status());
             leaderMillis = process.isLeader() ? millis : leaderMillis;
+        }
+        if (growth != null) {
+            growth.checkAdvice(process);
         }
         rules.check();
     }

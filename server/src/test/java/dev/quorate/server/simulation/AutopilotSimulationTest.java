@@ -9,6 +9,7 @@ import dev.quorate.api.seed.TestSeed;
 import dev.quorate.raft.simulation.Violation;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,11 +34,36 @@ final class AutopilotSimulationTest {
     @Test
     @Tag("slow")
     void bootstrapsNoClusterBesideFormerSeeds() {
+        withThreeSeeds(AutopilotChanges::loseOnlySeedOfThree);
+    }
+
+    @Test
+    @Tag("slow")
+    void keepsTheIdsOfVotersThatAreNotListed() {
+        withThreeSeeds(AutopilotChanges::dropVotersFromList);
+    }
+
+    @Test
+    @Tag("slow")
+    void forcesNoRecoveryBesideFormerSeeds() {
+        withThreeSeeds(AutopilotChanges::forceOnlySeedOfThree);
+    }
+
+    @Test
+    @Tag("slow")
+    void takesNoIdBackBesideVotersThatAreNotListed() {
+        withThreeSeeds(AutopilotChanges::passReadFaultOfOnlySeed);
+    }
+
+    private static void withThreeSeeds(Consumer<AutopilotChanges> scenario) {
         for (int i = 0; i < SEEDS; i++) {
             try (AutopilotSimulation simulation = new AutopilotSimulation(TestSeed.VALUE + i)) {
                 simulation.endFaults();
                 AutopilotChanges changes = new AutopilotChanges(simulation);
-                assertThatCode(changes::loseOnlySeedOfThree)
+                assertThatCode(() -> {
+                            changes.resize(3);
+                            scenario.accept(changes);
+                        })
                         .as("seed %d", TestSeed.VALUE + i)
                         .doesNotThrowAnyException();
             }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.autopilot.decision;
 
+import dev.quorate.api.model.Member;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.autopilot.state.Repair;
@@ -8,6 +9,7 @@ import dev.quorate.server.autopilot.state.Repair.Step;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.timeline.Lineage;
 import java.util.Collection;
 import java.util.Comparator;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether an instance keeps its member id after its peer URLs have changed, or a checksum has failed.
@@ -39,20 +42,38 @@ public enum IdentityDecision {
      * change, the directory may be a copy whose original still runs.
      *
      * @param urls the new peer URLs
+     * @param mayVote whether it is a seed, or {@linkplain #mayVote may be a voter} although it is not listed
      * @param inLog its peer URLs according to its own log
-     * @param atPeers its peer URLs according to each peer that has answered
+     * @param atPeers its row in the member list of each peer that has answered
      */
     public static IdentityDecision afterMove(
-            Instance old, List<String> urls, boolean isSeed, List<String> inLog, List<List<String>> atPeers) {
+            Instance old, List<String> urls, boolean mayVote, List<String> inLog, List<Member> atPeers) {
         if (old.stage() == Stage.EMPTY || old.stage() == Stage.REJOINING) {
             return GIVE_UP;
-        } else if (areSame(inLog, urls) || atPeers.stream().anyMatch(known -> areSame(known, urls))) {
+        } else if (areSame(inLog, urls) || atPeers.stream().anyMatch(row -> areSame(row.peerUrls(), urls))) {
             return KEEP;
         }
         // If only the scheme differs, the cluster is moving to https. No learner can join until that is finished.
         boolean movesToHttps =
                 !atPeers.isEmpty() && areSame(withoutSchemes(old.self().peerUrls()), withoutSchemes(urls));
-        return isSeed || movesToHttps ? STOP : GIVE_UP;
+        return mayVote || movesToHttps ? STOP : GIVE_UP;
+    }
+
+    /**
+     * Returns whether a quorum may depend on an instance, whatever its settings say now. Its log alone cannot rule that
+     * out: the log may lack its promotion or the entries that add the founders, or end with an uncommitted removal.
+     */
+    public static boolean mayVote(Instance old, @Nullable SurvivorLog log, List<Member> atPeers) {
+        return old.votes()
+                || (!old.agreedSeeds().isEmpty() && old.isSeedOf(InitialCluster.parse(old.agreedSeeds())))
+                || (log != null && isVoterIn(log, old.id()))
+                || atPeers.stream().anyMatch(row -> !row.learner());
+    }
+
+    /** Returns whether a member is a voter with the uncommitted entries of a log, or without them. */
+    public static boolean isVoterIn(SurvivorLog log, long id) {
+        return log.membersAt(log.commitIndex()).voters().contains(id)
+                || log.membersAt(log.lastIndex()).voters().contains(id);
     }
 
     /**

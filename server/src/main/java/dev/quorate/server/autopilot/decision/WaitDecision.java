@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.autopilot.decision;
 
+import dev.quorate.api.model.Member;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.autopilot.state.Report;
@@ -49,7 +50,10 @@ public enum WaitDecision {
                 allSeeds.stream().filter(seed -> seed.stage() == Stage.MEMBER).toList();
         if (members.isEmpty() && allSeeds.stream().anyMatch(Instance::hasData)) {
             return ONLY_REMOVED_SEEDS;
-        } else if (!members.isEmpty() && survey.withLeader().findAny().isEmpty() && !hasMajority(members, seeds)) {
+        } else if (!members.isEmpty()
+                && survey.withLeader().findAny().isEmpty()
+                && !hasMajority(members, seeds)
+                && !mayElect(members)) {
             return all.stream().allMatch(WaitDecision::hasReceivedNothing) ? NOTHING_RECEIVED : MAJORITY_LOST;
         }
         return survey.answers().isEmpty() && self.hasData() ? ONLY_SEED : NO_ADVICE;
@@ -62,6 +66,29 @@ public enum WaitDecision {
                 .collect(Collectors.groupingBy(Instance::clusterId, Collectors.counting()));
         return voters.values().stream()
                 .anyMatch(count -> count > seeds.members().size() / 2);
+    }
+
+    /**
+     * Returns whether the members need no further seed for a quorum, as while a store grows: each finds a majority of
+     * the voters that it knows. A member that has not opened its log yet may list none, which proves no loss.
+     */
+    private static boolean mayElect(List<Instance> members) {
+        List<Instance> informed =
+                members.stream().filter(one -> !one.members().isEmpty()).toList();
+        return informed.isEmpty()
+                ? members.stream().anyMatch(one -> one.lineage().end() == null)
+                : informed.stream().allMatch(one -> findsQuorum(one, members));
+    }
+
+    private static boolean findsQuorum(Instance one, List<Instance> present) {
+        List<Long> voters = one.members().stream()
+                .filter(row -> !row.learner())
+                .map(Member::id)
+                .toList();
+        long found = present.stream()
+                .filter(other -> other.clusterId() == one.clusterId() && voters.contains(other.id()))
+                .count();
+        return found > voters.size() / 2;
     }
 
     private static boolean hasReceivedNothing(Report one) {
