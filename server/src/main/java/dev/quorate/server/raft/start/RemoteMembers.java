@@ -18,6 +18,7 @@ import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.schema.HashRecord;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.VersionsRecord;
+import dev.quorate.server.apply.OldEtcd;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.corruption.InitialCheck;
@@ -129,7 +130,7 @@ final class RemoteMembers {
     }
 
     /** Like {@code join}, but an interrupt ends the wait and the call. */
-    private Answer await(CompletableFuture<Answer> call) {
+    Answer await(CompletableFuture<Answer> call) {
         try {
             return waits.await(() -> {
                 try {
@@ -172,7 +173,7 @@ final class RemoteMembers {
     /**
      * Checks that this member supports the version of the cluster. At least one member has to respond.
      *
-     * @throws BootException if no member responds, or the version is not supported
+     * @throws BootException if no member responds, the version is not supported, or a member is an {@link OldEtcd}
      */
     void checkVersion(List<Member> members) {
         boolean downgrade = members.stream()
@@ -183,7 +184,8 @@ final class RemoteMembers {
         ServerVersion lowest = downgrade ? NEXT_CLUSTER_VERSION : MIN_CLUSTER_VERSION;
         ServerVersion highest = downgrade ? NEXT_CLUSTER_VERSION : MAX_CLUSTER_VERSION;
         List<ServerVersion> versions = members.stream()
-                .flatMap(member -> ask(member, PeerCallNames.VERSION).stream())
+                .flatMap(member ->
+                        ask(member, PeerCallNames.VERSION).stream().map(answer -> refuseIfOld(member, answer)))
                 .map(answer -> ServerVersion.parse(VersionsRecord.decode(answer).cluster()))
                 .flatMap(Stream::ofNullable)
                 .toList();
@@ -197,6 +199,13 @@ final class RemoteMembers {
                     .log("cluster version of remote members is not compatible");
             throw new BootException("incompatible with current running cluster");
         }
+    }
+
+    private static Bytes refuseIfOld(Member member, Bytes versions) {
+        OldEtcd.refusal(member.id(), versions).ifPresent(message -> {
+            throw new BootException(message);
+        });
+        return versions;
     }
 
     /**
