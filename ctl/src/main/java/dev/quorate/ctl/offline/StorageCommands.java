@@ -112,14 +112,17 @@ final class StorageCommands {
                 return;
             }
             Progress progress = new Progress(console, "convert");
+            List<String> warnings = new ArrayList<>();
             // The total is an estimate, and the new store is read back after the copy.
             List<Path> unused = StoreConversion.convert(
                     dataDir,
                     walDir,
                     from,
                     engine,
-                    (copied, total) -> progress.update(Math.min(copied, total * 99 / 100), total));
+                    (copied, total) -> progress.update(Math.min(copied, total * 99 / 100), total),
+                    warnings::add);
             progress.end();
+            warnings.forEach(warning -> console.err().println("Warning: " + warning));
             console.out().println("converted " + change);
             for (Path store : unused) {
                 console.out().println("kept the unused store as " + store + "; delete it once the member runs well");
