@@ -6,6 +6,7 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.text.KeyText;
 import dev.quorate.migrate.member.MemberLog;
 import dev.quorate.migrate.member.V2Member;
+import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.offline.ImportedStore;
 import dev.quorate.server.offline.MemberImport;
 import java.io.IOException;
@@ -144,10 +145,12 @@ public final class Migration {
 
     /** Like {@link #run}, but also returns the counts of the comparison. */
     public MigrationResult resultOfRun(LongConsumer progress) throws IOException {
+        String version = DataDir.logVersion(logFolder());
         MemberLog old = read();
         V2Member member = old.member();
         try (MemberImport made =
                 MemberImport.create(destination(), storage, old.end().index())) {
+            made.setSource(logFolder(), version);
             Conversion conversion = new Conversion(old, settings(), made.store(), clock, progress);
             differences = conversion.differences();
             MemberImport.Identity identity = new MemberImport.Identity(

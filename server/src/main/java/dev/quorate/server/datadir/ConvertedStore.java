@@ -4,11 +4,18 @@ package dev.quorate.server.datadir;
 import static dev.quorate.server.datadir.StoreFolders.BBOLT;
 import static dev.quorate.server.datadir.StoreFolders.DATABASE;
 
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.schema.Buckets;
+import dev.quorate.server.boot.BootException;
+import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -28,6 +35,10 @@ import org.apiguardian.api.API;
  * The rename of this file to {@code discard-OLD} is the commit point: before, the member starts with the old store, and
  * afterwards with the new one. Only deletions follow, and the member starts even if they fail.
  *
+ * <p>etcd ignores these marks, see {@link EtcdExclusion}. While a new store of bbolt is written, {@code snap/db} is an
+ * invalid file, on which etcd fails. After a kill near the commit, etcd can run on a discarded {@code snap/db}. That
+ * file then has the higher applied index, and counts as a second store.
+ *
  * <p>Earlier releases wrote the new store to {@code member/converting.tmp}, and committed it by a rename to
  * {@code member/converted-NAME}. Both are still understood.
  */
@@ -41,6 +52,42 @@ public final class ConvertedStore {
 
     /** Returns the engines whose stores count. More than one is a conflict. Changes nothing. */
     public static List<String> engines(Path member) throws IOException {
+        List<String> engines = new ArrayList<>(committed(member));
+        if (!engines.contains(BBOLT) && hasValidDatabase(member)) {
+            try (StorageEngine discarded = EtcdExclusion.lock(StoreFolders.folder(member, BBOLT))) {
+                if (isNewer(member, discarded)) {
+                    engines.add(0, BBOLT);
+                }
+            } catch (StorageException | BootException e) {
+                return engines; // the clean-up keeps the file, and reports the cause
+            }
+        }
+        return engines;
+    }
+
+    private static boolean hasValidDatabase(Path member) throws IOException {
+        Path database = StoreFolders.store(member, BBOLT);
+        return Files.exists(database) && !EtcdExclusion.isInvalid(database);
+    }
+
+    /** Returns whether a discarded store has a higher applied index than all stores that count. */
+    private static boolean isNewer(Path member, StorageEngine discarded) throws IOException {
+        long applied = StoreReplacement.storedIndex(discarded);
+        if (applied == 0) {
+            return false; // etcd has created it and failed, perhaps while the other store is open
+        }
+        for (String name : committed(member)) {
+            try (StorageEngine store =
+                    StorageEngines.named(StoreFolders.engineOf(name)).openReadOnly(folder(member, name), Buckets.ALL)) {
+                if (StoreReplacement.storedIndex(store) >= applied) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private static List<String> committed(Path member) throws IOException {
         Optional<String> converted = converted(member);
         if (converted.isPresent()) {
             return List.of(converted.get());
@@ -85,24 +132,30 @@ public final class ConvertedStore {
     /** Returns an empty directory for the new store. The member must have no store of this engine. */
     public static Path create(Path member, String engine) throws IOException {
         cleanUp(member);
-        Path folder = writing(member);
-        if (!engine.equals(BBOLT)) {
-            markDiscarded(member, engine);
-            folder = StoreFolders.folder(member, engine);
-        }
+        markDiscarded(member, engine);
+        Path folder = engine.equals(BBOLT) ? writing(member) : StoreFolders.folder(member, engine);
         DurableFiles.createPrivateDirectories(folder);
+        if (engine.equals(BBOLT)) {
+            Path database = StoreFolders.store(member, BBOLT);
+            DurableFiles.write(folder.resolve(DATABASE), new byte[EtcdExclusion.INVALID_BYTES]);
+            if (!deleteDatabase(member) || !DurableFiles.renameIfAbsent(folder.resolve(DATABASE), database)) {
+                throw new IOException("etcd has created " + database + " meanwhile; stop etcd, and try again");
+            }
+        }
         return folder;
     }
 
-    /** Makes the new store the store of the member. It must be durable and closed. */
+    /** Makes the new store the store of the member. It must be durable and closed, and the old one still open. */
     public static void commit(Path member, String oldEngine, String newEngine) throws IOException {
         if (newEngine.equals(BBOLT)) {
-            markDiscarded(member, BBOLT);
             DurableFiles.replace(writing(member).resolve(DATABASE), StoreFolders.store(member, BBOLT));
         } else {
             DurableFiles.syncDirectory(StoreFolders.folder(member, newEngine));
         }
         DurableFiles.replace(discard(member, newEngine), discard(member, oldEngine));
+        if (oldEngine.equals(BBOLT)) { // now, because a waiting etcd would get the lock before the clean-up
+            EtcdExclusion.invalidate(EtcdExclusion.openToInvalidate(StoreFolders.store(member, BBOLT)));
+        }
     }
 
     /** Deletes the old store of a conversion that was committed, and the new store of one that was not. */
@@ -111,10 +164,46 @@ public final class ConvertedStore {
         DurableFiles.deleteTree(writing(member));
         for (String engine : StoreFolders.suffixes(member, DISCARD_PREFIX)) {
             DurableFiles.syncDirectory(member); // a kill or a failure may have prevented the sync of the commit
-            StoreFolders.delete(member, engine);
+            if (engine.equals(BBOLT)) {
+                deleteDatabase(member);
+            } else {
+                StoreFolders.delete(member, engine);
+            }
             Files.delete(discard(member, engine));
             DurableFiles.syncDirectory(member);
         }
+    }
+
+    /** Deletes a discarded {@code snap/db}. Returns false if the file stays, because etcd has written to it. */
+    private static boolean deleteDatabase(Path member) throws IOException {
+        Path database = StoreFolders.store(member, BBOLT);
+        Path folder = StoreFolders.folder(member, BBOLT);
+        if (!Files.exists(database, LinkOption.NOFOLLOW_LINKS)) {
+            return true; // etcd may create it at any moment
+        }
+        boolean staysIntact = false;
+        if (hasValidDatabase(member)) {
+            staysIntact = !EtcdExclusion.mayInvalidate(database);
+            try {
+                if (staysIntact) {
+                    EtcdExclusion.awaitExit(folder);
+                }
+                try (StorageEngine discarded = EtcdExclusion.lock(folder)) {
+                    if (isNewer(member, discarded)) {
+                        return false;
+                    }
+                    EtcdExclusion.invalidate(EtcdExclusion.openToInvalidate(database));
+                }
+            } catch (StorageException | BootException e) {
+                throw new IOException("cannot check whether etcd has written to " + database + ": " + FailureText.of(e)
+                        + ". Stop etcd if it runs; if it has not run since the conversion, delete that file");
+            }
+        }
+        StoreFolders.delete(member, BBOLT);
+        if (staysIntact) {
+            EtcdExclusion.pause();
+        }
+        return true;
     }
 
     /** Moves a store that an earlier release has committed to its final place. */
@@ -134,7 +223,8 @@ public final class ConvertedStore {
             DurableFiles.replace(source, StoreFolders.store(member, engine));
             return;
         }
-        if (Files.exists(source.resolve(DATABASE))) { // otherwise an earlier process has moved it
+        // An earlier process may have moved the file, or etcd may have written a newer one.
+        if (Files.exists(source.resolve(DATABASE)) && deleteDatabase(member)) {
             moveDatabase(member, source.resolve(DATABASE));
         }
         DurableFiles.deleteTree(source);

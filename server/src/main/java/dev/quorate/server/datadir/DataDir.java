@@ -7,6 +7,7 @@ import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
@@ -20,6 +21,8 @@ import dev.quorate.server.timeline.io.TimelineFile;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -70,6 +73,7 @@ public final class DataDir implements AutoCloseable {
     private final Mode mode;
     private final DirectoryLock locks;
     private final boolean ownsLocks;
+    private final FileLocks etcdLock = new FileLocks();
 
     private enum Mode {
         CREATE,
@@ -134,8 +138,11 @@ public final class DataDir implements AutoCloseable {
             lockLog();
             if (mode != Mode.READ) {
                 RecoveredLog.install(member);
-                ConvertedStore.install(member);
-                maybeCleanUp();
+                try (etcdLock) {
+                    excludeEtcd();
+                    ConvertedStore.install(member);
+                    maybeCleanUp();
+                }
             }
             return this;
         } catch (IOException e) {
@@ -178,16 +185,27 @@ public final class DataDir implements AutoCloseable {
         if (!Files.isDirectory(wal)) {
             return;
         }
-        String problem = "the log in " + wal + " is in use by another process; each member needs a log of its own";
-        locks.lock(wal.resolve(LOG_LOCK), mode == Mode.READ, problem);
-        Optional<Path> newest = newestLogFile(wal);
-        if (newest.isPresent()) {
-            try (FileLocks briefly = new FileLocks()) { // the log takes its own locks on its files
-                if (!briefly.tryLock(newest.get(), mode == Mode.READ)) {
-                    throw DirectoryLock.refusal(newest.get(), problem, OptionalLong.empty());
-                }
-            }
+        locks.lock(wal.resolve(LOG_LOCK), mode == Mode.READ, logInUse(wal));
+        try (FileLocks briefly = new FileLocks()) { // the log takes its own locks on its files
+            lockNewestLogFile(briefly, wal, mode == Mode.READ);
         }
+    }
+
+    private static String logInUse(Path wal) {
+        return "the log in " + wal + " is in use by another process; each member needs a log of its own";
+    }
+
+    private static void lockNewestLogFile(FileLocks holder, Path wal, boolean shared) throws IOException {
+        Optional<Path> newest = newestLogFile(wal);
+        if (newest.isPresent() && !holder.tryLock(newest.get(), shared)) {
+            throw DirectoryLock.refusal(newest.get(), logInUse(wal), OptionalLong.empty());
+        }
+    }
+
+    /** Makes a starting etcd exit, until {@link #close}. Reading the WAL would drop the lock, so read it before. */
+    private void excludeEtcd() throws IOException {
+        etcdLock.close();
+        lockNewestLogFile(etcdLock, wal, true);
     }
 
     /** Returns whether a member of Quorate or etcd runs on a log. Changes nothing, and keeps the locks of this JVM. */
@@ -482,16 +500,55 @@ public final class DataDir implements AutoCloseable {
      * @throws BootException if the member runs, or if a directory cannot be renamed
      */
     public static void replaceMember(Path data) {
+        replaceMember(data, data.resolve("member").resolve("wal"), () -> {});
+    }
+
+    /**
+     * Like {@link #replaceMember(Path)}.
+     *
+     * @param oldWal directory of the log from which the new data was made
+     * @param check runs before the first change, when etcd can no longer start on that log, and must not read it
+     */
+    public static void replaceMember(Path data, Path oldWal, Runnable check) {
         DirectoryLock lock = new DirectoryLock();
         try {
             lock.whileMoving(data, () -> {
                 try (lock) { // fails if the member runs; no other one can start until the move has ended
                     new DataDir(data, null, Mode.READ, lock).acquire();
                 }
-                MemberReplacement.commit(data);
+                try (FileLocks logs = new FileLocks()) {
+                    if (EtcdExclusion.hasUnixFiles(data)) { // Windows renames no directory with an open file
+                        lockNewestLogFile(logs, oldWal, true);
+                        lockNewestLogFile(logs, newMember(data).resolve("member/wal"), true);
+                    }
+                    check.run();
+                    MemberReplacement.commit(data);
+                    awaitEtcdOn(keptMember(data));
+                }
             });
         } catch (IOException e) {
             throw new BootException("cannot replace the member in " + data + ": " + FailureText.of(e), e);
+        }
+    }
+
+    /** An etcd that has opened the old store would serve it with the new log. */
+    private static void awaitEtcdOn(Path kept) {
+        try {
+            EtcdExclusion.awaitExit(StoreFolders.folder(kept, StoreFolders.BBOLT));
+        } catch (IOException | BootException e) {
+            LOG.atWarn()
+                    .addKeyValue("error", FailureText.of(e))
+                    .log("replaced the member, but etcd may have opened its old store; if etcd runs, stop it now");
+        }
+    }
+
+    /** Returns a value that changes with each write to the log in a directory. Opens none of its files. */
+    public static String logVersion(Path wal) {
+        Path newest = newestLogFile(wal).orElse(null);
+        try {
+            return newest == null ? "" : newest + " " + Files.getLastModifiedTime(newest);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the log in " + wal, e);
         }
     }
 
@@ -524,9 +581,13 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    /** Returns an empty directory for a store that will replace the one of another engine. */
+    /**
+     * Returns an empty directory for a store that will replace the one of another engine. From now on until
+     * {@link #close}, etcd cannot start, provided that this process opens no file of the log.
+     */
     public Path newStore(String engine) {
         try {
+            excludeEtcd();
             return ConvertedStore.create(member, engine);
         } catch (IOException e) {
             throw new BootException("cannot write to " + member + ": " + FailureText.of(e), e);
@@ -534,8 +595,8 @@ public final class DataDir implements AutoCloseable {
     }
 
     /**
-     * Replaces the store by the one in {@link #newStore}, which must be closed. If the process ends before this method
-     * returns, the member starts with either the old or the new store.
+     * Replaces the store by the one in {@link #newStore}, which must be closed. The old store must still be open, for
+     * its lock. If the process ends before this method returns, the member starts with either the old or the new store.
      */
     public void replaceStore(String oldEngine, String newEngine) {
         try {
@@ -569,12 +630,42 @@ public final class DataDir implements AutoCloseable {
     /** Renames one of several stores, so that no member uses it, and returns its new path. */
     public Path setStoreAside(String engine) {
         try {
-            return StoreFolders.setAside(member, engine);
+            excludeEtcd();
+            if (!engine.equals(StoreFolders.BBOLT)) {
+                return StoreFolders.setAside(member, engine);
+            }
+            EtcdExclusion.awaitExit(snap());
+            Path aside = StoreFolders.setAside(member, engine);
+            EtcdExclusion.pause();
+            return aside;
         } catch (IOException e) {
             throw new BootException(
                     "cannot rename " + StoreFolders.store(member, engine) + ": " + FailureText.of(e)
                             + ": move its files out of the data dir, and run the command again",
                     e);
+        }
+    }
+
+    /** Defragments the open store of a stopped member. That replaces the file of bbolt, for which etcd may wait. */
+    public void defragment(StorageEngine store) {
+        try {
+            excludeEtcd();
+            Path database = StoreFolders.store(member, StoreFolders.BBOLT);
+            if (!storedEngines(data).equals(List.of(StoreFolders.BBOLT))) {
+                store.compact();
+                return;
+            }
+            Object before = FileLocks.identity(database);
+            StorageSnapshot reader = store.snapshot(); // keeps the old file locked
+            try (reader;
+                    FileChannel old = EtcdExclusion.openToInvalidate(database)) {
+                store.compact();
+                if (!before.equals(FileLocks.identity(database))) {
+                    EtcdExclusion.invalidate(old);
+                }
+            }
+        } catch (IOException e) {
+            throw new StorageException("cannot defragment the store in " + member + ": " + FailureText.of(e), e);
         }
     }
 
@@ -601,6 +692,11 @@ public final class DataDir implements AutoCloseable {
 
     @Override
     public void close() {
+        try {
+            etcdLock.close();
+        } catch (IOException e) {
+            LOG.atWarn().setCause(e).addKeyValue("path", wal).log("failed to release the lock of the WAL");
+        }
         if (ownsLocks) {
             locks.close();
         }

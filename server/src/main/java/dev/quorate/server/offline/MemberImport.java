@@ -59,6 +59,8 @@ public final class MemberImport implements AutoCloseable {
     private final StorageEngineProvider provider;
     private final ImportedStore store;
     private final long index;
+    private Path sourceLog;
+    private String sourceVersion;
 
     /**
      * End of the log of the new member.
@@ -94,6 +96,8 @@ public final class MemberImport implements AutoCloseable {
         this.aside = aside;
         this.provider = provider;
         this.index = index;
+        this.sourceLog = data.resolve("member").resolve("wal");
+        this.sourceVersion = DataDir.logVersion(sourceLog);
         this.made = DataDir.open(aside, null);
         try {
             this.store = new ImportedStore(provider.open(made.store(provider.name()), Buckets.ALL));
@@ -145,6 +149,17 @@ public final class MemberImport implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read data dir " + data, e);
         }
+    }
+
+    /**
+     * Names the log from which the data was read. {@link #finish} fails if a member runs on it, or has run meanwhile.
+     *
+     * @param version its {@link DataDir#logVersion} before it was read
+     */
+    @API(status = API.Status.INTERNAL)
+    public void setSource(Path log, String version) {
+        sourceLog = log;
+        sourceVersion = version;
     }
 
     /** Returns the new store. */
@@ -295,7 +310,12 @@ public final class MemberImport implements AutoCloseable {
     private void commit() {
         made.close();
         Ownership.giveNewMember(data, aside, null);
-        DataDir.replaceMember(data);
+        DataDir.replaceMember(data, sourceLog, () -> {
+            if (!DataDir.logVersion(sourceLog).equals(sourceVersion)) {
+                throw new IllegalArgumentException("a member has written to the log in " + sourceLog
+                        + " meanwhile, so nothing was changed: keep the member stopped, and run the command again");
+            }
+        });
     }
 
     private static List<Long> ids(Identity identity, boolean learners) {

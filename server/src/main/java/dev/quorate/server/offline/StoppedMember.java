@@ -253,7 +253,7 @@ public final class StoppedMember implements AutoCloseable {
     public void defragment() {
         requireWritable();
         RowDigest before = RowDigest.of(engine);
-        engine.compact();
+        dataDir.defragment(engine);
         reopen();
         before.requireEqual(RowDigest.of(engine), "the defragmented store");
     }

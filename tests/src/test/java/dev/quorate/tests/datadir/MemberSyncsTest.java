@@ -85,8 +85,8 @@ class MemberSyncsTest {
 
         assertThat(FileTrace.of(data, root -> StoreConversion.run(root, "bbolt", bytes -> {})))
                 .containsSubsequence(
-                        "sync member/snap/converting.tmp/db",
                         "sync member",
+                        "sync member/snap/converting.tmp/db",
                         "move member/snap/converting.tmp/db member/snap/db",
                         "sync member/snap",
                         "move member/discard-bbolt member/discard-h2",
