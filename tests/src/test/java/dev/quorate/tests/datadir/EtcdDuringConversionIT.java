@@ -12,7 +12,9 @@ import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.testing.ObservedFiles;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.migrate.Migration;
+import dev.quorate.schema.Buckets;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.StoppedMember;
@@ -118,6 +120,16 @@ class EtcdDuringConversionIT {
         assertThat(writeIfServing(etcd)).isFalse();
         assertThat(Files.size(backup)).isGreaterThan(10_000);
         requireKeys(false, true);
+    }
+
+    @Test
+    void startsWhileItsStoreIsSetAside() throws IOException {
+        create("h2");
+        StorageEngines.named("bbolt")
+                .open(data.resolve("member/snap"), Buckets.ALL)
+                .close();
+        startAtEachStep(conversion("h2", false), () -> false, true);
+        assertThat(exited).isPositive();
     }
 
     @Test
