@@ -4,6 +4,7 @@ package dev.quorate.server.datadir;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.StorageConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,8 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public final class InstanceDir {
+    private static final String FOLDER = "instance";
+
     private final Path data;
     private final Path folder;
     private final Path lock;
@@ -27,13 +30,24 @@ public final class InstanceDir {
     /** Refuses the data directory of a Raft member. Changes nothing. */
     public InstanceDir(Path data) {
         if (DataDir.holdsMember(data)) {
-            throw new BootException(
-                    "data dir " + data
-                            + " holds a Raft member, whose keys an instance would not read: choose another data dir. To move these keys to the database, save a snapshot of that member, and import it with \"quoratectl snapshot restore FILE --database-url URL\"");
+            throw new BootException("data dir " + data
+                    + " holds a Raft member, whose keys an instance would not read: choose another data dir. To move these keys to the database, stop that member, and run \"quoratectl snapshot save FILE --data-dir "
+                    + data + "\" and \"quoratectl snapshot restore FILE --database-url URL\"");
         }
         this.data = data;
-        folder = data.resolve("instance");
+        folder = data.resolve(FOLDER);
         lock = folder.resolve("quorate-instance.lock");
+    }
+
+    /** Refuses a new Raft member in the data directory of an instance, whose database URL may have been forgotten. */
+    public static void refuseNewMember(StorageConfig config) {
+        Path data = config.dataDir();
+        Path folder = data.resolve(FOLDER);
+        if (Files.isDirectory(folder) && !DataDir.holdsLog(config) && !DataDir.holdsStore(data)) {
+            throw new BootException("data dir " + data + " has the folder of an instance on PostgreSQL, but no database"
+                    + " is set, so this member would serve a new, empty store: set database-url. To create a Raft store"
+                    + " instead, choose another data dir, or stop that instance and move " + folder + " away");
+        }
     }
 
     /** Locks the directory until the holder is closed, and deletes what an earlier instance has left there. */

@@ -95,6 +95,36 @@ class DatabaseStartupTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"storage, h2", "storage, memory", "autopilot, true"})
+    void aNewRaftMemberRefusesTheDirectoryOfAnInstance(String setting, String value, @TempDir Path data) {
+        EmbeddedMember.Builder instance = EmbeddedMember.on(data).database(database);
+        try (EmbeddedMember member = instance.start()) {
+            put(member, KEY);
+        }
+
+        assertThatThrownBy(() -> EmbeddedMember.on(data)
+                        .settings(Map.of(setting, value))
+                        .start()
+                        .close())
+                .hasMessageContainingAll("an instance on PostgreSQL", "set database-url");
+        assertThat(data.toFile().list()).containsExactly("instance");
+        try (EmbeddedMember member = instance.start()) {
+            assertThat(get(member)).isEqualTo(KEY);
+        }
+    }
+
+    @Test
+    void aRaftMemberWithDataStartsBesideTheFolderOfAnInstance(@TempDir Path data) throws IOException {
+        try (EmbeddedMember member = EmbeddedMember.on(data).start()) {
+            put(member, KEY);
+        }
+        Files.createDirectory(data.resolve("instance"));
+        try (EmbeddedMember member = EmbeddedMember.on(data).start()) {
+            assertThat(get(member)).isEqualTo(KEY);
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "member/wal, h2, snapshot restore FILE --database-url",
         "member/wal, memory, holds a Raft member",
