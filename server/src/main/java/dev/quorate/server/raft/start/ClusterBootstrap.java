@@ -126,9 +126,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
                 others.find(other.peerUrls(), RemoteMembers.OPTIONAL_TIMEOUT_NANOS)
                         .ifPresent(found -> {
                             newCluster.checkIsNew(config, found);
-                            if (settings.embedded()) {
-                                StoreGuard.refuseIfPlain(config, other, found);
-                            }
+                            StoreGuard.refuseIfPlain(settings, other, found);
                         });
             }
         }

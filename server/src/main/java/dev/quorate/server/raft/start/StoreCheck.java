@@ -21,7 +21,7 @@ final class StoreCheck {
 
     /** Why a URL has given no answer. */
     enum Silence {
-        /** The connection was refused, or no store is there. */
+        /** The connection was refused, or no store is there. A server takes any silence for this. */
         ABSENT,
         /** Connecting has timed out, or the connection was lost. */
         UNREACHABLE,

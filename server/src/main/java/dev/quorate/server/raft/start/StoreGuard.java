@@ -17,6 +17,7 @@ import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.problem.ProblemList;
@@ -40,9 +41,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps an embedded member from beginning to serve beside a plain store, and reports a listed peer that holds another
- * store. Every member answers. Only embedded members without the autopilot ask: a server ignores its initial cluster
- * once it has data, as etcd does, and the autopilot has its own calls. {@link StoreCheck} decides. Thread-safe.
+ * Keeps a member from beginning to serve beside a plain store, and reports a listed peer that holds another store.
+ * Every member answers. Only members without the autopilot ask, because the autopilot has its own calls.
+ * {@link StoreCheck} decides. Thread-safe.
+ *
+ * <p>An embedded member asks for as long as it runs, and its startup waits for a peer that hangs. A server stays close
+ * to etcd: it asks only if it is about to bootstrap or has a plain store, and only until it serves. It takes a peer
+ * that has not answered within one timeout for absent.
  */
 final class StoreGuard implements AutoCloseable, ProblemList.Journal {
     /** The request and the response are a {@link StoreClaim}. */
@@ -55,7 +60,7 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
     private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(3 * SERVING_MILLIS);
     private static final int REPORTS_MAX = 16;
 
-    private final MemberConfig config;
+    private final LaunchSettings settings;
     private final List<String> urls;
     private final RemoteMembers remote;
     private final Environment environment;
@@ -73,7 +78,8 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
             StoredMember stored, Set<Long> founders, RemoteMembers remote, MemberAssembly.Ports ports, Member member) {
         this.remote = remote;
         this.member = member;
-        config = stored.config();
+        settings = member.settings().launch();
+        MemberConfig config = settings.config();
         peers = ports.peers();
         environment = ports.environment();
         List<String> listed = config.cluster().autopilot().enabled()
@@ -86,15 +92,14 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
                         .toList();
         Kind kind = listed.isEmpty() || config.cluster().forceNew() ? Kind.MEMBER : kindOf(stored, founders);
         StoreClaim own = claim(config, kind, stored.identity());
-        boolean embedded = member.settings().launch().embedded();
         boolean listens = !config.peers().listenUrls().isEmpty();
-        if (embedded && !listens && kind == Kind.STARTING_PLAIN) { // the others could not find it
+        if (settings.embedded() && !listens && kind == Kind.STARTING_PLAIN) { // the others could not find it
             throw new BootException("data dir " + config.storage().dataDir() + " holds a store that has run alone, and"
                     + " its name " + config.name() + " is not in initial-cluster. To grow this store into the cluster,"
                     + " set name to one of " + config.seeds().members().keySet() + ", and start all with"
                     + " autopilot=true. To keep it apart, remove initial-cluster");
         }
-        urls = embedded && listens ? listed : List.of();
+        urls = listens && (settings.embedded() || !own.serves()) ? listed : List.of();
         check = new StoreCheck(urls.isEmpty() ? own.serving() : own, urls);
     }
 
@@ -128,10 +133,10 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
     }
 
     /** Refuses a new member before it has written anything, if the member list of a peer is that of a plain store. */
-    static void refuseIfPlain(MemberConfig config, dev.quorate.api.model.Member peer, RemoteMembers.Found found) {
+    static void refuseIfPlain(LaunchSettings settings, dev.quorate.api.model.Member peer, RemoteMembers.Found found) {
         String name = peer.name() + " at " + String.join(",", peer.peerUrls());
         if (StoreClaim.of(name, found.clusterId(), found.members()).kind() == Kind.PLAIN) {
-            throw refusal(config, Kind.EMPTY, name);
+            throw refusal(settings, Kind.EMPTY, name);
         }
     }
 
@@ -224,19 +229,23 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
             own = check.own();
             round = check.round();
         }
-        if (own.serves() && isConnected(url)) {
+        if (own.serves() && !settings.embedded()) {
+            return;
+        } else if (own.serves() && isConnected(url)) {
             askAfter(SERVING_MILLIS, url);
             return;
         }
         long began = environment.clock().monotonicNanos();
-        var unused = CompletableFuture.completedFuture(own.encode())
+        CompletableFuture<StoreClaim> claim = CompletableFuture.completedFuture(own.encode())
                 .thenCompose(request -> call(url, CALL, request))
                 .thenApply(answer -> StoreClaim.decode(answer.body()))
                 .exceptionallyCompose(failure -> isRejection(failure)
                         ? call(url, PeerCallNames.MEMBERS, Bytes.EMPTY)
                                 .thenApply(list ->
                                         StoreClaim.of(url, list.clusterId(), MemberRecords.decodeList(list.body())))
-                        : CompletableFuture.failedFuture(failure))
+                        : CompletableFuture.failedFuture(failure));
+        // A transport may grant the timeout to the connection and to each call.
+        var unused = (settings.embedded() ? claim : claim.orTimeout(TIMEOUT_NANOS, TimeUnit.NANOSECONDS))
                 .whenComplete((answer, failure) -> later(0, () -> finish(url, round, began, answer, failure)));
     }
 
@@ -261,7 +270,7 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
             act(check.answered(url, round, answer), answer);
         } else {
             boolean timedOut = environment.clock().monotonicNanos() - began > TIMEOUT_NANOS * 9 / 10;
-            check.unanswered(url, round, silenceOf(reasonOf(failure), timedOut));
+            check.unanswered(url, round, settings.embedded() ? silenceOf(reasonOf(failure), timedOut) : Silence.ABSENT);
         }
         boolean starting = !check.own().serves();
         maybeServe();
@@ -287,7 +296,7 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
 
     private void act(Reaction reaction, StoreClaim other) {
         if (reaction == Reaction.YIELD) {
-            BootException refusal = refusal(config, check.own().kind(), other.name());
+            BootException refusal = refusal(settings, check.own().kind(), other.name());
             if (cleared.completeExceptionally(refusal)) {
                 later(0, () -> environment.faults().fail(refusal));
             }
@@ -297,17 +306,19 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
         }
     }
 
-    private static BootException refusal(MemberConfig config, Kind own, String other) {
+    private static BootException refusal(LaunchSettings settings, Kind own, String other) {
+        MemberConfig config = settings.config();
+        String autopilot = settings.embedded() ? "autopilot=true" : "--autopilot";
         String self = config.name() + " in data dir " + config.storage().dataDir();
         if (own == Kind.EMPTY) {
             return new BootException(self + " would bootstrap a second store beside " + other + ", which holds a store"
-                    + " that has run alone. To grow that store into the cluster, stop all instances,"
-                    + " and start all with autopilot=true");
+                    + " that has run alone. To grow that store into the cluster, stop all instances, and start all with "
+                    + autopilot);
         }
         return new BootException(self + " holds a store that has run alone, but " + other + " holds another store, and"
                 + " stores cannot be merged. To grow this store into the cluster, stop all instances, move the data"
-                + " dirs of the others to a safe place, and start all with autopilot=true. To keep the other store, move"
-                + " this data dir away. To keep both apart, remove initial-cluster");
+                + " dirs of the others to a safe place, and start all with " + autopilot + ". To keep the other store,"
+                + " move this data dir away. To keep both apart, remove initial-cluster");
     }
 
     private synchronized List<Problem> problems() {
