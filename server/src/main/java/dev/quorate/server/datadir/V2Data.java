@@ -50,10 +50,6 @@ public final class V2Data {
         this.discard = discard;
     }
 
-    public boolean mayBeDiscarded() {
-        return discard;
-    }
-
     /** Checks a directory that Quorate has never locked. Called before any file is created. */
     public void checkIfForeign() {
         if (!Files.exists(config.dataDir().resolve("member").resolve("LOCK"))) {
