@@ -59,7 +59,9 @@ record StoreClaim(Kind kind, long clusterId, long memberId, long startId, String
                 };
             case STARTING_PLAIN -> Reaction.YIELD; // it has never had a peer, so any data is another store
             case PLAIN, MEMBER ->
-                other.clusterId != clusterId || other.memberId == memberId ? Reaction.REPORT : Reaction.IGNORE;
+                other.serves() && (other.clusterId != clusterId || other.memberId == memberId)
+                        ? Reaction.REPORT
+                        : Reaction.IGNORE;
         };
     }
 

@@ -203,6 +203,9 @@ class StoreCheckModelTest {
                 assertThat(cause != one && (one.isPlain() || cause.isPlain()))
                         .as("seed %d: one cluster reports nothing", seed)
                         .isTrue();
+                assertThat(cause.serves)
+                        .as("seed %d: a store that may still yield is no split brain", seed)
+                        .isTrue();
                 one.reports = true;
             }
         }
