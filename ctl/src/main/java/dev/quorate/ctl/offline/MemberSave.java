@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.offline;
 
+import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.session.GlobalFlags;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.server.boot.BootException;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.offline.MemberSnapshot;
 import java.io.IOException;
@@ -44,7 +46,11 @@ public final class MemberSave {
             throw ExitException.badArguments("--data-dir contacts no server: remove --" + String.join(", --", unused));
         }
         Failures.report("no snapshot was saved: ", "", () -> {
-            Path data = DataDirs.named(arguments);
+            Path data = Path.of(arguments.text(DataDirs.DATA_DIR.name()));
+            if (!DataDir.holdsMember(data)) {
+                throw new IllegalArgumentException(DataDir.member(data) + " does not exist: name the directory that"
+                        + " contains \"member\". To save a store in PostgreSQL, name an instance with --endpoints");
+            }
             Path wal = DataDirs.walDir(arguments);
             Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
             for (Path own : wal == null ? List.of(DataDir.member(data)) : List.of(DataDir.member(data), wal)) {
@@ -54,10 +60,15 @@ public final class MemberSave {
             }
             List<String> warnings = new ArrayList<>();
             ScratchWork work = new ScratchWork(console);
-            work.run(parent, "quorate-save-", ": name a file on another disk", scratch -> {
-                DurableFiles.replace(new MemberSnapshot(data, scratch, work, warnings::add).write(wal), file);
-                work.endProgress();
-            });
+            try {
+                work.run(parent, "quorate-save-", ": name a file on another disk", scratch -> {
+                    DurableFiles.replace(new MemberSnapshot(data, scratch, work, warnings::add).write(wal), file);
+                    work.endProgress();
+                });
+            } catch (BootException e) {
+                String remedy = ". Stop that server, or save it with --endpoints instead of --data-dir";
+                throw e.isInUse() ? new BootException(FailureText.of(e) + remedy) : e;
+            }
             warnings.forEach(text -> console.err().println("warning: " + text));
         });
     }

@@ -151,8 +151,8 @@ final class Sentences {
                 kept(
                         place,
                         "it may have writes that this cluster lacks",
-                        "to read it, copy it to NEW/member and start \"quorated --data-dir=NEW --force-new-cluster\""
-                                + " with other ports and without the autopilot. Delete it when it is no longer needed");
+                        "to read it, copy it to NEW/member and run \"quoratectl snapshot save FILE --data-dir NEW\""
+                                + ". Delete it when it is no longer needed");
         };
     }
 

@@ -14,6 +14,7 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.MemberRows;
+import dev.quorate.server.datadir.StaleLog;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.server.datadir.V2Data;
@@ -76,6 +77,7 @@ public final class MemberSnapshot {
         try (StoppedMember member = StoppedMember.openReadOnly(data, walDir)) {
             DataDir source = member.dataDir();
             List<String> before = describeFiles(source);
+            StaleLog.refuse(data, walDir);
             WalContent log = member.checkedLog(warnings);
             if (ComparisonRecord.decode(source.differences().readForRecovery()).isOutvoted(log.memberId())) {
                 throw new IllegalArgumentException(Quarantine.noSurvivor(log.memberId()));

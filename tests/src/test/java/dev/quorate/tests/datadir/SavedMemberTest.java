@@ -8,15 +8,18 @@ import dev.quorate.api.seed.TestSeed;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.offline.BackupFetch.Step;
 import dev.quorate.server.offline.MemberSnapshot;
 import dev.quorate.tests.harness.CommandLines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,6 +90,24 @@ class SavedMemberTest {
     }
 
     @Test
+    void reportsItsStepsAndCopiesOnlyAStoreThatLagsBehindItsWal() throws IOException {
+        for (StoppedStates.State state :
+                new StoppedStates(data(), "h2", random).create().subList(0, 2)) {
+            state.files().write(data());
+            Set<Step> steps = new LinkedHashSet<>();
+            Path scratch = Files.createDirectory(work.resolve(state.name()));
+
+            new MemberSnapshot(data(), scratch, (step, done, total) -> steps.add(step), text -> {}).write(null);
+
+            assertThat(steps)
+                    .containsExactlyElementsOf(
+                            state.name().equals("killed")
+                                    ? List.of(Step.LOAD, Step.INDEX, Step.REPLAY, Step.WRITE)
+                                    : List.of(Step.WRITE));
+        }
+    }
+
+    @Test
     void noticesAServerThatIgnoresTheLocks() throws IOException {
         Members.create(data(), null, "h2", random);
         MemberSnapshot save = new MemberSnapshot(
@@ -113,6 +134,7 @@ class SavedMemberTest {
         assertThat(lines.run("quoratectl snapshot save DIR/member/snap/db --data-dir DIR", data()))
                 .startsWith("1 ")
                 .contains("name a file outside");
+        assertThat(lines.run(SAVE + "/member", work)).contains("name the directory that contains");
         assertThat(lines.run(SAVE.replace("quoratectl", "etcdctl"), work)).contains("unknown flag");
         assertThat(names()).containsExactly("data");
 

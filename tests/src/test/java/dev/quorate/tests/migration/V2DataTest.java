@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class V2DataTest {
     private static final V2History HISTORY = V2History.of(set("/net/subnet", "v2"), put("k", "v3"));
     private static final String MIGRATE = "quoratectl migrate --data-dir DIR";
+    private static final String SAVE = "quoratectl snapshot save DIR.db --data-dir DIR";
 
     private final CommandLines lines = new CommandLines(() -> {});
 
@@ -64,6 +65,20 @@ class V2DataTest {
                 .hasMessageContainingAll("quoratectl migrate --data-dir=" + data(), "write-only-drop-data");
 
         assertThat(FileTree.read(work)).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void snapshotWarnsThatItLacksTheKeysUntilTheyAreMigrated(boolean inSnapshot) throws IOException {
+        String export = "quoratectl export --snapshot DIR.db";
+        write(inSnapshot);
+
+        assertThat(lines.run(SAVE, data())).startsWith("0 ").contains("v2 API", "quoratectl migrate");
+        assertThat(lines.run(export, data())).contains("\"k\"").doesNotContain("/net/subnet");
+
+        assertThat(lines.run(MIGRATE, data())).startsWith("0 ");
+        assertThat(lines.run(SAVE, data())).startsWith("0 Snapshot saved");
+        assertThat(lines.run(export, data())).contains("\"k\"", "/net/subnet");
     }
 
     @Test
@@ -146,6 +161,9 @@ class V2DataTest {
         FileTree before = FileTree.read(work);
 
         assertThatThrownBy(() -> content(old)).hasMessageContaining("start without --wal-dir");
+        assertThat(lines.run(SAVE + " --wal-dir " + old, data()))
+                .startsWith("1 ")
+                .contains("without --wal-dir");
 
         assertThat(FileTree.read(work)).isEqualTo(before);
         assertThat(lines.run(MIGRATE + " --wal-dir " + old, data())).startsWith("0 ");
