@@ -16,7 +16,7 @@ expect() {
 expect_latest() { expect red 1 2 3; }
 expect_backup() { expect blue 1 2 3; }
 expect_single() { expect blue 1; }
-expect_retained() { grep -x red copy.txt; }
+expect_retained() { grep '"value":"red"' retained.jsonl; }
 
 expect_no_quorum() {
   request 1 livez
