@@ -103,6 +103,11 @@ class OldEtcdIT {
             cluster.member(1).spawn();
             cluster.member(2).spawn();
             assertRefused(first);
+
+            first.adjust(command -> command.flags("--storage=h2")); // etcd could not start on that engine
+            first.spawn();
+            assertRefused(first);
+            first.adjust(command -> {});
             spawn(first, etcd());
             assertAllServe(cluster);
         }
