@@ -189,6 +189,19 @@ class ClusterBootstrapTest {
     }
 
     @Test
+    void refusesToJoinEtcdBelow35() {
+        peers.answer(
+                        B_URL,
+                        PeerCallNames.MEMBERS,
+                        7,
+                        "[{\"id\":4,\"peerURLs\":[\"" + A_URL + "\"]},{\"id\":5,\"peerURLs\":[\"" + B_URL + "\"]}]")
+                .answer(B_URL, PeerCallNames.VERSION, 7, "{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\"}");
+        assertThatThrownBy(() -> found(joining("a", A_URL, "a=" + A_URL + ",b=" + B_URL)))
+                .isInstanceOf(BootException.class)
+                .hasMessageStartingWith("member 5 runs etcd 3.4.23");
+    }
+
+    @Test
     void refusesTooManyLearners() {
         peers.answer(
                         B_URL,
