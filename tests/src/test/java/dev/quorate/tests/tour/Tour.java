@@ -192,19 +192,21 @@ final class Tour implements AutoCloseable {
 
     /** Converts the site to {@link #engine}, with the command or at the startup. */
     private void convertAndServe(ServerCommand former) throws Exception {
-        if (random.nextBoolean()) {
-            convert(former);
-            server = serve(member(quorated, site));
-        } else {
-            disturb(member(quorated, site, "--storage=" + engine).words(), site.data(), former);
-            server = serve(member(quorated, site, "--storage=" + engine));
-        }
-    }
-
-    private void convert(ServerCommand former) throws Exception {
         List<String> convert = ctl("storage", "convert", site.data().toString(), "--to=" + engine);
-        if (!disturb(convert, site.data(), former)) {
+        ServerCommand member = member(quorated, site);
+        if (random.nextBoolean()) {
+            disturb(member.flags("--storage=" + engine).words(), site.data(), former);
+        } else if (!disturb(convert, site.data(), former)) {
             run(convert, "already");
+        }
+        try {
+            server = serve(member);
+        } catch (IOException e) { // an etcd that has started after the commit leaves a second store
+            if (!String.valueOf(e).contains("storage convert")) {
+                throw e;
+            }
+            run(convert);
+            server = serve(member);
         }
     }
 
