@@ -376,6 +376,11 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- An IDE shows the Javadoc from these jars. The build of ./quorated ends before this phase. -->
+        <artifactId>maven-source-plugin</artifactId><version>3.3.1</version>
+        <executions><execution><id>sources</id><phase>verify</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-checkstyle-plugin</artifactId><version>3.6.0</version>
         <dependencies><dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>12.3.1</version></dependency></dependencies>
         <configuration>
@@ -594,14 +599,10 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the jars with sources and Javadoc. -->
+      <!-- Adds the jars with Javadoc. -->
       <id>release</id>
       <build>
         <plugins>
-          <plugin>
-            <artifactId>maven-source-plugin</artifactId><version>3.3.1</version>
-            <executions><execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution></executions>
-          </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <executions><execution><id>javadoc</id><goals><goal>jar</goal></goals></execution></executions>
