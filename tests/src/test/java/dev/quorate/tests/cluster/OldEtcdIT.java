@@ -107,6 +107,7 @@ class OldEtcdIT {
             first.adjust(command -> command.flags("--storage=h2")); // etcd could not start on that engine
             first.spawn();
             assertRefused(first);
+            assertThat(first.process().log()).noneMatch(line -> line.contains("convert"));
             first.adjust(command -> {});
             spawn(first, etcd());
             assertAllServe(cluster);
