@@ -138,7 +138,8 @@ final class Contents {
         assertEquals(new TreeSet<>(keys.keySet()), new TreeSet<>(stored.keySet()), "the keys");
         keys.forEach((key, value) -> assertTrue(value.equals(stored.get(key)), "the value of " + key));
 
-        Set<String> leases = new HashSet<>(asRoot(server, "lease", "list").lines().toList());
+        Set<String> leases =
+                new HashSet<>(asRoot(server, "lease", "list").lines().toList());
         leases.retainAll(grantedLeases); // etcdctl leaves the lease of each lock to expire
         assertEquals(keyOfLease.keySet(), leases, "the leases");
         for (Map.Entry<String, String> lease : keyOfLease.entrySet()) {
