@@ -97,6 +97,9 @@ final class Conversion {
             keys.add(key);
             progress.accept(keys.count());
         });
+        if (before.authEnabled() && users.authEnabled()) {
+            checkV3Users(before);
+        }
         keys.writeTo(store, settings.transformer() != null);
         omitted.addAll(nodes.omitted());
         users.conflicts().forEach(name -> differences.add(Kind.CONFLICT, name));
@@ -111,9 +114,6 @@ final class Conversion {
         differences.add(Kind.RENUMBERED, keys.renumbered());
         if (before.authEnabled() || users.authEnabled()) {
             differences.add(closed ? Kind.CLOSED : Kind.OPEN, keys.count() + (before.authEnabled() ? 0 : v3Keys));
-        }
-        if (before.authEnabled() && users.authEnabled()) {
-            before.users().stream().sorted().forEach(name -> differences.add(Kind.V3_USER, name));
         }
     }
 
@@ -141,6 +141,20 @@ final class Conversion {
                     + " delete them with \"ETCDCTL_API=3 etcdctl user delete\", put any v3 key, stop etcd, and migrate"
                     + " again");
         }
+    }
+
+    /** Refuses or reports the v3 users who gain keys that v2 protected. No store can keep a key from the user root. */
+    private void checkV3Users(StoreContent before) {
+        List<String> gaining = before.usersWith(keys::anyIn);
+        List<String> others =
+                gaining.stream().filter(name -> !name.equals("root")).toList();
+        if (!others.isEmpty() && !settings.mayOpen()) {
+            throw new IllegalArgumentException("the roles of these v3 users would also apply to keys that v2"
+                    + " protected: " + some(others) + "; nothing was changed. Start etcd, revoke those roles or"
+                    + " permissions, stop etcd, and migrate again. Or accept that access with --with-auth=false, which"
+                    + " keeps the authentication of v3 enabled");
+        }
+        gaining.forEach(name -> differences.add(Kind.V3_USER, name));
     }
 
     private static String some(Collection<String> names) {

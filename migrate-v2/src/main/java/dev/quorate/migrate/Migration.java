@@ -113,10 +113,11 @@ public final class Migration {
     /**
      * Sets whether users and roles are migrated, and with them the authentication of the v2 store. If only the v2 store
      * has authentication enabled, the migration is refused without a call of this method. It is also refused if it
-     * would add v2 users or roles to a protected v3 store, or let v3 users of an open store reach protected v2 keys.
+     * would add v2 users or roles to a protected v3 store, or let v3 users of an open store reach protected v2 keys. If
+     * both stores are protected, and a v3 user other than root would reach a v2 key, it needs {@code auth(false)}.
      *
-     * @param withAuth whether to migrate them; false accepts a result that is open to every client, but never disables
-     *     the authentication of the v3 store
+     * @param withAuth whether to migrate them; false accepts that the keys lose the protection of v2, but never
+     *     disables the authentication of the v3 store
      */
     public Migration auth(boolean withAuth) {
         auth = withAuth;

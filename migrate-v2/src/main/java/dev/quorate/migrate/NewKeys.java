@@ -2,6 +2,7 @@
 package dev.quorate.migrate;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.text.KeyText;
 import dev.quorate.server.offline.ImportedStore;
@@ -53,6 +54,11 @@ final class NewKeys {
                 key.version(),
                 key.value(),
                 key.lease());
+    }
+
+    /** Returns whether a range contains a key that the v3 store did not have. */
+    boolean anyIn(KeyRange range) {
+        return added.stream().anyMatch(key -> range.contains(key.key()));
     }
 
     /** Returns the number of keys whose revisions differ from their indexes in the v2 store. */

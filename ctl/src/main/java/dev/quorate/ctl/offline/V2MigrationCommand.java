@@ -71,7 +71,7 @@ final class V2MigrationCommand {
                         Flag.string("prefix", "", "migrate only keys with this prefix"),
                         Flag.bool(
                                 "with-auth",
-                                "keep v2 authentication, users and roles; =false lets protected v2 keys become open"),
+                                "keep v2 authentication, users and roles; =false lets v2 keys lose their protection"),
                         Flag.bool("with-hidden", "also migrate hidden keys and directories, whose names begin with _"),
                         Flag.strings("from", "", "client URLs of a running v2 cluster to copy from"),
                         Flag.string("from-cacert", "", "CA bundle of the v2 cluster; defaults to the system's CAs"),

@@ -12,15 +12,21 @@ import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.mvcc.LeaseAttachments;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.schema.Buckets;
+import dev.quorate.schema.RoleRecord;
+import dev.quorate.schema.UserRecord;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** Keys, leases, users and roles of a store as a member would serve them. Valid while the store is open. */
 @API(status = API.Status.INTERNAL)
 public final class StoreContent {
+    private final StorageEngine engine;
     private final MvccStore keys;
     private final Set<Long> leases;
     private final Set<String> users;
@@ -28,6 +34,7 @@ public final class StoreContent {
     private final boolean authEnabled;
 
     private StoreContent(StorageEngine engine) {
+        this.engine = engine;
         keys = MvccStore.open(engine, LeaseAttachments.NONE);
         leases = names(engine, Buckets.LEASE, Buckets::longValue);
         users = names(engine, Buckets.AUTH_USERS, Bytes::toUtf8);
@@ -83,6 +90,27 @@ public final class StoreContent {
     /** Returns the names of the users. */
     public Set<String> users() {
         return users;
+    }
+
+    /** Returns the sorted names of the users who may read or write a range that passes a test. */
+    public List<String> usersWith(Predicate<KeyRange> test) {
+        List<String> found = new ArrayList<>();
+        try (Cursor rows = engine.scan(Buckets.AUTH_USERS, Bytes.EMPTY, null, false)) {
+            while (rows.next()) {
+                if (UserRecord.decode(rows.value()).roles().stream().anyMatch(role -> grants(role, test))) {
+                    found.add(rows.key().toUtf8());
+                }
+            }
+        }
+        return found;
+    }
+
+    private boolean grants(Bytes role, Predicate<KeyRange> test) {
+        if (role.equals(Bytes.utf8("root"))) {
+            return test.test(KeyRange.prefix(Bytes.EMPTY));
+        }
+        Bytes row = engine.get(Buckets.AUTH_ROLES, role);
+        return row != null && RoleRecord.decode(row).permissions().stream().anyMatch(each -> test.test(each.range()));
     }
 
     /** Returns the names of the roles. */

@@ -124,6 +124,41 @@ class ProtectedSourceIT {
     }
 
     @Test
+    void aV3UserGainsProtectedV2KeysOnlyByADecision() throws IOException, InterruptedException {
+        try (ServerProcess etcd = startEtcd()) {
+            protect(etcd);
+            etcdctl(etcd, 3, "role add wide", "role grant-permission wide read / --prefix");
+            etcdctl(etcd, 3, "role add narrow", "role grant-permission narrow readwrite /b --prefix");
+            etcdctl(etcd, 3, "user add app:v3", "user grant-role app wide", "user grant-role app narrow");
+            etcdctl(etcd, 3, "user add web:v3", "user grant-role web narrow");
+            etcdctl(etcd, 3, "user add admin:v3", "user grant-role admin root");
+            etcdctl(etcd, 3, "user add root:v3", "user grant-role root root", "put any key", "auth enable");
+            etcd.stop();
+        }
+        Path data = work.resolve("data");
+        String migrate = "quoratectl migrate --data-dir DIR";
+
+        for (String flags : List.of("", " --dry-run", " --to DIR.new")) {
+            assertThat(lines.run(migrate + flags, data))
+                    .startsWith("1 ")
+                    .contains("keys that v2 protected: admin, app;", "--with-auth=false");
+        }
+        assertThat(data).isDirectoryNotContaining("glob:**.{v2,tmp}");
+        assertThat(lines.run(migrate + " --with-auth=false --to DIR.new", data))
+                .startsWith("0 ")
+                .contains("keys that v2 protected: 3 (admin, app, root);", "keys that require a login: 1;");
+
+        try (ServerProcess etcd = startEtcd()) {
+            etcdctl(etcd, 3, "--user=root:v3 user revoke-role app wide", "--user=root:v3 user revoke-role admin root");
+            etcd.stop();
+        }
+        assertThat(lines.run(migrate, data)).startsWith("0 ").contains("keys that v2 protected: 1 (root);");
+        try (ServerProcess server = ServerProcess.start(TestPrograms.quorate(), work, List.of())) {
+            assertThat(ctl(server.endpoint(), "--user=app:v3 get /a")).contains("permission denied");
+        }
+    }
+
+    @Test
     void mixesNoUsersIfTheV2StoreIsProtected() throws IOException, InterruptedException {
         try (ServerProcess etcd = startEtcd()) {
             etcdctl(etcd, 2, "role add gone", "user add ann:pw", "user grant ann --roles gone", "role remove gone");
@@ -136,7 +171,7 @@ class ProtectedSourceIT {
         Path data = work.resolve("data");
         String migrate = "quoratectl migrate --data-dir DIR";
 
-        assertThat(lines.run(migrate + " --dry-run", data))
+        assertThat(lines.run(migrate + " --with-auth=false --dry-run", data))
                 .startsWith("0 ")
                 .contains("exist in v3 too: 1 (root);", "the keys that v2 protected: 2 (app, root);");
         assertThat(lines.run(migrate + " --with-auth", data)).startsWith("1 ").contains("Migrate without --with-auth");
