@@ -9,6 +9,7 @@ import dev.quorate.ctl.io.Progress;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
+import dev.quorate.server.boot.BootException;
 import dev.quorate.server.offline.StoppedMember;
 import dev.quorate.server.offline.StoreConversion;
 import java.io.IOException;
@@ -93,6 +94,9 @@ final class StorageCommands {
                         .println("Warning: the store has the writes up to entry " + member.appliedIndex()
                                 + ". Later ones are only in the log, which cannot be read: " + FailureText.of(e));
             }
+        } catch (BootException | StorageException e) { // for example, etcd has started
+            console.err()
+                    .println("Warning: the conversion is complete, but its log was not checked: " + FailureText.of(e));
         }
     }
 
