@@ -45,6 +45,7 @@ public final class ObservedFiles extends FileSystemProvider {
     private static final FileSystemProvider DISK = REAL.provider();
 
     private final Observer observer;
+    private final boolean hasLinks;
     private final FileSystem files = new Paths();
 
     /** Called before an operation, which fails if the observer throws. */
@@ -52,19 +53,25 @@ public final class ObservedFiles extends FileSystemProvider {
         /**
          * Called with the name of the operation.
          *
-         * @param operation open, write, sync, truncate, mkdir, delete, copy or move
+         * @param operation open, write, sync, truncate, mkdir, delete, link, copy or move
          * @param paths paths of the default file system; source and target for a copy or a move
          */
         void before(String operation, List<Path> paths) throws IOException;
     }
 
-    private ObservedFiles(Observer observer) {
+    private ObservedFiles(Observer observer, boolean hasLinks) {
         this.observer = observer;
+        this.hasLinks = hasLinks;
     }
 
     /** Returns a path whose changes are observed, like those of all paths that are derived from it. */
     public static Path of(Path path, Observer observer) {
-        return new ObservedFiles(observer).wrap(path);
+        return new ObservedFiles(observer, false).wrap(path);
+    }
+
+    /** Like {@link #of}, but the file system can create hard links. */
+    public static Path withLinks(Path path, Observer observer) {
+        return new ObservedFiles(observer, true).wrap(path);
     }
 
     /** Returns a path that is not observed, and on which a member starts quickly, see {@link ObservedChannel}. */
@@ -140,6 +147,14 @@ public final class ObservedFiles extends FileSystemProvider {
     @Override
     public void delete(Path path) throws IOException {
         DISK.delete(changed("delete", path));
+    }
+
+    @Override
+    public void createLink(Path link, Path existing) throws IOException {
+        if (!hasLinks) {
+            throw new UnsupportedOperationException();
+        }
+        DISK.createLink(changed("link", link), real(existing));
     }
 
     @Override

@@ -6,6 +6,7 @@ import static dev.quorate.server.datadir.StoreFolders.DATABASE;
 
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
+import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.schema.Buckets;
@@ -14,6 +15,7 @@ import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -29,6 +31,7 @@ import org.apiguardian.api.API;
  * <pre>
  * DATA/member/discard-NAME          empty file: the store of the engine NAME does not count, and is to be deleted
  * DATA/member/snap/converting.tmp/  a new store of bbolt while it is written, because etcd ignores that file
+ * DATA/member/snap/converting.tmp   as a file: a hard link to the store that a defragmentation replaces
  * </pre>
  *
  * <p>The new store is written on the file system of its final place, and reaches that place under {@code discard-NEW}.
@@ -154,7 +157,28 @@ public final class ConvertedStore {
         }
         DurableFiles.replace(discard(member, newEngine), discard(member, oldEngine));
         if (oldEngine.equals(BBOLT)) { // now, because a waiting etcd would get the lock before the clean-up
-            EtcdExclusion.invalidate(EtcdExclusion.openToInvalidate(StoreFolders.store(member, BBOLT)));
+            EtcdExclusion.invalidate(StoreFolders.store(member, BBOLT));
+        }
+    }
+
+    /** Defragments an open store of bbolt. A link to the old file shows afterwards whether it has another name. */
+    static void defragment(Path member, StorageEngine store) throws IOException {
+        Path old = writing(member);
+        try {
+            Files.createLink(old, StoreFolders.store(member, BBOLT));
+        } catch (FileSystemException | UnsupportedOperationException e) {
+            // without hard links, the old file stays intact
+        }
+        boolean invalidated;
+        StorageSnapshot reader = store.snapshot(); // keeps the old file locked
+        try (reader) {
+            store.compact();
+            invalidated = EtcdExclusion.invalidate(old);
+        } finally {
+            DurableFiles.deleteTree(old);
+        }
+        if (!invalidated) {
+            EtcdExclusion.pause();
         }
     }
 
@@ -192,11 +216,11 @@ public final class ConvertedStore {
                     if (isNewer(member, discarded)) {
                         return false;
                     }
-                    EtcdExclusion.invalidate(EtcdExclusion.openToInvalidate(database));
+                    EtcdExclusion.invalidate(database);
                 }
             } catch (StorageException | BootException e) {
                 throw new IOException("cannot check whether etcd has written to " + database + ": " + FailureText.of(e)
-                        + ". Stop etcd if it runs; if it has not run since the conversion, delete that file");
+                        + ". Stop etcd if it runs; otherwise move that file out of the data dir, and keep it");
             }
         }
         StoreFolders.delete(member, BBOLT);

@@ -7,7 +7,6 @@ import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
-import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
@@ -22,7 +21,6 @@ import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -497,19 +495,11 @@ public final class DataDir implements AutoCloseable {
      * this method returns, the member starts with either the old or the new data.
      *
      * @param data the data directory of the member; may contain no member yet
+     * @param oldWal directory of the log from which the new data was made
+     * @param version its {@link #logVersion} before it was read
      * @throws BootException if the member runs, or if a directory cannot be renamed
      */
-    public static void replaceMember(Path data) {
-        replaceMember(data, data.resolve("member").resolve("wal"), () -> {});
-    }
-
-    /**
-     * Like {@link #replaceMember(Path)}.
-     *
-     * @param oldWal directory of the log from which the new data was made
-     * @param check runs before the first change, when etcd can no longer start on that log, and must not read it
-     */
-    public static void replaceMember(Path data, Path oldWal, Runnable check) {
+    public static void replaceMember(Path data, Path oldWal, String version) {
         DirectoryLock lock = new DirectoryLock();
         try {
             lock.whileMoving(data, () -> {
@@ -521,7 +511,11 @@ public final class DataDir implements AutoCloseable {
                         lockNewestLogFile(logs, oldWal, true);
                         lockNewestLogFile(logs, newMember(data).resolve("member/wal"), true);
                     }
-                    check.run();
+                    if (!logVersion(oldWal).equals(version)) {
+                        throw new IllegalArgumentException(
+                                "a member has written to the log in " + oldWal + " meanwhile,"
+                                        + " so nothing was changed: keep the member stopped, and run the command again");
+                    }
                     MemberReplacement.commit(data);
                     awaitEtcdOn(keptMember(data));
                 }
@@ -650,19 +644,10 @@ public final class DataDir implements AutoCloseable {
     public void defragment(StorageEngine store) {
         try {
             excludeEtcd();
-            Path database = StoreFolders.store(member, StoreFolders.BBOLT);
-            if (!storedEngines(data).equals(List.of(StoreFolders.BBOLT))) {
+            if (EtcdExclusion.hasUnixFiles(data) && storedEngines(data).equals(List.of(StoreFolders.BBOLT))) {
+                ConvertedStore.defragment(member, store);
+            } else {
                 store.compact();
-                return;
-            }
-            Object before = FileLocks.identity(database);
-            StorageSnapshot reader = store.snapshot(); // keeps the old file locked
-            try (reader;
-                    FileChannel old = EtcdExclusion.openToInvalidate(database)) {
-                store.compact();
-                if (!before.equals(FileLocks.identity(database))) {
-                    EtcdExclusion.invalidate(old);
-                }
             }
         } catch (IOException e) {
             throw new StorageException("cannot defragment the store in " + member + ": " + FailureText.of(e), e);

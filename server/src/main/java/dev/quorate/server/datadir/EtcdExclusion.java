@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a starting etcd from serving a file {@code snap/db} that is being deleted or renamed.
@@ -58,18 +57,15 @@ final class EtcdExclusion {
         return path.getFileSystem().supportedFileAttributeViews().contains("unix");
     }
 
-    /** Returns the channel for {@link #invalidate}, or null if the file must stay intact. */
-    static @Nullable FileChannel openToInvalidate(Path file) throws IOException {
-        return mayInvalidate(file) ? FileChannel.open(file, StandardOpenOption.WRITE) : null;
-    }
-
-    /** Destroys the content of a file in one step, and closes it. The caller must hold its lock. */
-    static void invalidate(@Nullable FileChannel file) throws IOException {
-        try (file) {
-            if (file != null) {
-                file.truncate(INVALID_BYTES);
-            }
+    /** Destroys the content of a file in one step, if {@link #mayInvalidate}. The caller must hold its lock. */
+    static boolean invalidate(Path file) throws IOException {
+        if (!mayInvalidate(file)) {
+            return false;
         }
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.truncate(INVALID_BYTES);
+        }
+        return true;
     }
 
     /** Gives an etcd that has opened a store the time to lock it. */

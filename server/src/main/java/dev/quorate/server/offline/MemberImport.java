@@ -310,12 +310,7 @@ public final class MemberImport implements AutoCloseable {
     private void commit() {
         made.close();
         Ownership.giveNewMember(data, aside, null);
-        DataDir.replaceMember(data, sourceLog, () -> {
-            if (!DataDir.logVersion(sourceLog).equals(sourceVersion)) {
-                throw new IllegalArgumentException("a member has written to the log in " + sourceLog
-                        + " meanwhile, so nothing was changed: keep the member stopped, and run the command again");
-            }
-        });
+        DataDir.replaceMember(data, sourceLog, sourceVersion);
     }
 
     private static List<Long> ids(Identity identity, boolean learners) {

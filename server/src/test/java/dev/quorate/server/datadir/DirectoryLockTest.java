@@ -228,12 +228,13 @@ class DirectoryLockTest {
         DataDir.open(DataDir.newMember(data), null).close();
         try (DataDir running = DataDir.open(data, null)) {
             readAllFiles();
-            assertThatThrownBy(() -> DataDir.replaceMember(data)).hasMessageContaining("is in use");
+            assertThatThrownBy(() -> DataDir.replaceMember(data, data.resolve("member/wal"), ""))
+                    .hasMessageContaining("is in use");
             assertThat(running.problems()).isEmpty();
             assertThat(DataDir.keptMember(data)).doesNotExist();
             assertThat(data.resolve("moving.lock")).doesNotExist();
         }
-        DataDir.replaceMember(data);
+        DataDir.replaceMember(data, data.resolve("member/wal"), "");
         assertThat(DataDir.keptMember(data)).exists();
     }
 

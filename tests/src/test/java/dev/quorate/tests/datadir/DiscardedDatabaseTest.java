@@ -16,11 +16,13 @@ import dev.quorate.server.datadir.FileLocks;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.datadir.StoreFolders;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.server.offline.StoppedMember;
 import dev.quorate.server.offline.StoreConversion;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -159,6 +161,47 @@ class DiscardedDatabaseTest {
             etcd.forEach(StorageEngine::close);
         }
         StoreConversion.run(data, "bbolt", bytes -> {});
+        assertThat(Members.content(data, null)).isEqualTo(written);
+    }
+
+    @Test
+    void keepsTheFileAndAdvisesNoDeletionIfTheNewStoreIsDamaged() throws IOException {
+        killAtTheCommit(false);
+        byte[] before = Files.readAllBytes(database);
+        for (String name : StoreFolders.suffixes(member.resolve("store-h2"), "")) {
+            Files.writeString(member.resolve("store-h2").resolve(name), "damaged ".repeat(10_000));
+        }
+
+        assertThatThrownBy(() -> ConvertedStore.cleanUp(member))
+                .hasMessageContaining("move that file")
+                .hasMessageNotContaining("delete that file");
+        assertThat(database).hasBinaryContent(before);
+    }
+
+    @Test
+    void defragmentationInvalidatesTheOldFile() throws IOException {
+        try (FileChannel waiting = FileChannel.open(database);
+                StoppedMember stopped = StoppedMember.open(data)) {
+            stopped.defragment();
+            assertThat(waiting.size()).isOne();
+        }
+        assertThat(member.resolve("snap/converting.tmp")).doesNotExist();
+        assertThat(Members.content(data, null)).isEqualTo(written);
+    }
+
+    @Test
+    void defragmentationLeavesAFileIntactThatIsLinkedMeanwhile() throws IOException {
+        Path backup = work.resolve("backup");
+        Path observed = ObservedFiles.withLinks(data, (operation, paths) -> {
+            if (operation.equals("move") && paths.contains(database)) {
+                Files.createLink(backup, database);
+            }
+        });
+        try (StoppedMember stopped = StoppedMember.open(observed)) {
+            stopped.defragment();
+        }
+
+        Files.move(backup, database, StandardCopyOption.REPLACE_EXISTING);
         assertThat(Members.content(data, null)).isEqualTo(written);
     }
 

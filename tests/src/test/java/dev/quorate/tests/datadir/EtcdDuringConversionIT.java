@@ -198,7 +198,7 @@ class EtcdDuringConversionIT {
             throws IOException {
         FileTree initial = FileTree.read(data);
         Set<String> steps = new LinkedHashSet<>();
-        command.run(ObservedFiles.of(data, (operation, paths) -> {
+        command.run(ObservedFiles.withLinks(data, (operation, paths) -> {
             if (!over.getAsBoolean() && !paths.toString().matches(".*(owner-|importing.tmp/member/).*")) {
                 steps.add(step(operation, paths));
             }
@@ -206,7 +206,7 @@ class EtcdDuringConversionIT {
         for (String step : steps) {
             initial.write(data);
             boolean[] suspended = {false};
-            Throwable failure = catchThrowable(() -> command.run(ObservedFiles.of(data, (operation, paths) -> {
+            Throwable failure = catchThrowable(() -> command.run(ObservedFiles.withLinks(data, (operation, paths) -> {
                 if (etcd == null && step.equals(step(operation, paths))) {
                     suspended[0] = awaitProgress(spawn());
                     if (suspended[0]) { // the worst case: it continues when all locks are released
