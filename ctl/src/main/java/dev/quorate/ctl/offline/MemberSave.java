@@ -12,6 +12,7 @@ import dev.quorate.server.boot.BootException;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.offline.MemberSnapshot;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,13 +48,10 @@ public final class MemberSave {
         }
         Failures.report("no snapshot was saved: ", "", () -> {
             Path data = Path.of(arguments.text(DataDirs.DATA_DIR.name()));
-            if (!DataDir.holdsMember(data)) {
-                throw new IllegalArgumentException(DataDir.member(data) + " does not exist: name the directory that"
-                        + " contains \"member\". To save a store in PostgreSQL, name an instance with --endpoints");
-            }
+            Path member = memberOf(data);
             Path wal = DataDirs.walDir(arguments);
             Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
-            for (Path own : wal == null ? List.of(DataDir.member(data)) : List.of(DataDir.member(data), wal)) {
+            for (Path own : wal == null ? List.of(member) : List.of(member, wal)) {
                 if (Files.exists(own) && parent.toRealPath().startsWith(own.toRealPath())) {
                     throw new IllegalArgumentException("name a file outside " + own + ", which must stay unchanged");
                 }
@@ -71,5 +69,17 @@ public final class MemberSave {
             }
             warnings.forEach(text -> console.err().println("warning: " + text));
         });
+    }
+
+    private static Path memberOf(Path data) {
+        try {
+            return DataDir.member(data).toRealPath();
+        } catch (IOException e) {
+            String remedy = e instanceof AccessDeniedException
+                    ? ": run as the owner of the data dir"
+                    : ": name the directory that contains \"member\". To save a store in PostgreSQL, name an instance"
+                            + " with --endpoints";
+            throw new IllegalArgumentException(FailureText.of(e) + remedy);
+        }
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.tests.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.files.DurableFiles;
@@ -143,6 +144,19 @@ class SavedMemberTest {
                 .toList();
         CommandLines.runInRealTime(words, Map.of("ETCDCTL_ENDPOINTS", "a,b,c"), "");
         assertThat(lines.run(SAVE + " --no-clobber", work)).contains("already exists");
+    }
+
+    @Test
+    void namesMissingPermissionsInsteadOfAMissingMember() throws IOException {
+        Members.create(data(), null, "bbolt", random);
+
+        try {
+            assumeTrue(data().toFile().setExecutable(false) && !Files.isExecutable(data()), "root may read all files");
+            assertThat(lines.run(SAVE, work)).startsWith("1 ").contains("permission denied", "run as the owner");
+        } finally {
+            assertThat(data().toFile().setExecutable(true) || Files.isExecutable(data()))
+                    .isTrue();
+        }
     }
 
     @ParameterizedTest
