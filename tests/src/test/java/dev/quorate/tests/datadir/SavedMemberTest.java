@@ -3,7 +3,6 @@ package dev.quorate.tests.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.files.DurableFiles;
@@ -147,15 +146,15 @@ class SavedMemberTest {
     }
 
     @Test
-    void namesMissingPermissionsInsteadOfAMissingMember() throws IOException {
+    void namesWhyItCannotReachTheMember() throws IOException {
         Members.create(data(), null, "bbolt", random);
 
-        try {
-            assumeTrue(data().toFile().setExecutable(false) && !Files.isExecutable(data()), "root may read all files");
-            assertThat(lines.run(SAVE, work)).startsWith("1 ").contains("permission denied", "run as the owner");
-        } finally {
-            assertThat(data().toFile().setExecutable(true) || Files.isExecutable(data()))
-                    .isTrue();
+        assertThat(lines.run(SAVE + "/member/snap/db", work)).startsWith("1 ").doesNotContain("does not exist");
+        if (data().toFile().setExecutable(false)) {
+            boolean denied = !Files.isExecutable(data()); // never for root
+            String output = lines.run(SAVE, work);
+            assertThat(data().toFile().setExecutable(true)).isTrue();
+            assertThat(output).contains(denied ? "permission denied: run as the owner" : "Snapshot saved");
         }
     }
 
