@@ -16,7 +16,7 @@ import org.apiguardian.api.API;
  *     of that list
  * @param deleted whether the key was deleted, by a client or by the end of its lease
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record Change(Bytes keyBytes, Bytes bytes, long revision, boolean deleted) {
     static Change of(Event event) {
         KeyValue stored = event.kv();

@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * @param keyBytes the key, without the prefix of the namespace
  * @param revision revision of the store at which the key was last written
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record Entry(Bytes keyBytes, Bytes bytes, long revision) {
     static Entry of(KeyValue stored) {
         return new Entry(stored.key(), stored.value(), stored.modRevision());

@@ -24,7 +24,7 @@ import org.apiguardian.api.API;
  * <p>A pause can come between any check and the action that follows it. So protect writes to this store with
  * {@link #guard}, and writes to other systems with {@link #token}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface Hold extends AutoCloseable {
     /**
      * Returns the fencing token, which is the create revision of the key. Each later holder of the name has a greater

@@ -4,7 +4,7 @@ package dev.quorate;
 import org.apiguardian.api.API;
 
 /** The work of a client while it is the leader. See {@link Quorate#lead(String, String, LeaderTask)}. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 @FunctionalInterface
 public interface LeaderTask {
     /**

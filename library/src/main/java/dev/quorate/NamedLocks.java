@@ -21,7 +21,7 @@ import org.apiguardian.api.API;
  * <p>A lock can be {@linkplain Hold lost}. Its owner then gets {@link HoldLostException} when it locks again, and from
  * its last {@code unlock}. The locks have no conditions.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class NamedLocks {
     private record Owner(String name, Thread thread) {}
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There is no option for an {@code SSLContext}, because the client could not add its certificate rules to one.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class QuorateBuilder {
     /** Sums with the time cannot overflow. */
     private static final long NANOS_MAX = Long.MAX_VALUE / 4;

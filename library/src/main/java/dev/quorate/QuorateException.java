@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A call has failed. Unless this is an {@link UnknownOutcomeException}, the call has changed nothing. The stack trace
  * is that of the caller; the cause is the store's {@link EtcdException}, or an {@link InterruptedException}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public class QuorateException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

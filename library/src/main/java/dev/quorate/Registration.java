@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  *
  * @see Quorate#registration(String, String)
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface Registration extends Subscription {
     /**
      * Replaces the value. The key keeps its lease, and gets this value whenever the client writes it again.

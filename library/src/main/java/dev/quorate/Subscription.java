@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 import org.apiguardian.api.API;
 
 /** Work that a client does in the background until it is closed, such as a watch or a registration. Thread-safe. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface Subscription extends AutoCloseable {
     /**
      * Returns the end of this subscription. Callbacks run on the executor of the client.

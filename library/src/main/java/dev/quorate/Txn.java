@@ -38,7 +38,7 @@ import org.apiguardian.api.API;
  * <p>The static methods create the usual conditions and operations; any other {@link Compare} or {@link RequestOp}
  * works too. One list must not write a key twice. Immutable: each method returns a new transaction.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class Txn {
     private final Context context;
     private final TxnRequest request;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * may have taken effect, or may still do so. It takes effect at most once: it was sent once, or has a
  * {@linkplain Txn#commitOnce(String, java.time.Duration) receipt}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class UnknownOutcomeException extends QuorateException {
     private static final long serialVersionUID = 1L;
 

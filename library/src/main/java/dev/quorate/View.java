@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @see Quorate#view(String, java.util.function.Consumer)
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface View extends Subscription {
     /** Returns the present state. This copies nothing, so it is cheap for a view of any size. */
     Snapshot snapshot();

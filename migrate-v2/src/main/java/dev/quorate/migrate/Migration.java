@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * which is renamed to {@code member.v2}. Keys, leases, users and roles of the v3 API are kept. The result is compared
  * with the source before it replaces it. Not thread-safe.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class Migration {
     private final Path source;
     private final Clock clock;

@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * @param omitted v2 data that was not migrated, in the order in which it was found
  * @param mayLackPuts always false, since a migration applies the writes of the v3 API that are only in the log
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record MigrationReport(long keys, long index, List<Omitted> omitted, boolean mayLackPuts) {
     /** Copies the list. */
     public MigrationReport {

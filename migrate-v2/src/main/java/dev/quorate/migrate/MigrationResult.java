@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * @param hash HashKV of the result; equal on all members with the same log index
  * @param unconfirmedEntries number of entries in the result that the cluster may not have accepted
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record MigrationResult(
         MigrationReport report, Counts counts, long clusterId, long logIndex, long hash, long unconfirmedEntries) {
     /**

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.apiguardian.api.API;
 
 /** Converts nodes of the v2 store to keys of the v3 store. Called by one thread. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface Transformer {
     /**
      * Converts nodes.

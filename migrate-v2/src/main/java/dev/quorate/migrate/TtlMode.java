@@ -4,7 +4,7 @@ package dev.quorate.migrate;
 import org.apiguardian.api.API;
 
 /** Treatment of nodes that have a TTL. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public enum TtlMode {
     /** The keys are kept without a TTL, as {@code etcdctl migrate} does. */
     KEEP,

@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
  *
  * <p>The port serves gRPC and the JSON gateway, and needs no further dependency.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.PARAMETER)

@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
 import org.apiguardian.api.API;
 
 /** Sets the size of the {@link TestCluster} that a parameter of a {@link QuorateTest} receives. The default is one. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.PARAMETER)

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * declare these parameters. Calls of the client time out after 2 minutes, or after 10 s if the test also declares a
  * cluster.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 @Documented
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

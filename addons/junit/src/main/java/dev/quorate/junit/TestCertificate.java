@@ -21,7 +21,7 @@ import javax.net.ssl.X509TrustManager;
 import org.apiguardian.api.API;
 
 /** The self-signed certificate of a {@link TestCluster}, valid for {@code 127.0.0.1} and {@code localhost}. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class TestCertificate {
     private final TlsFiles files;
 

@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A cluster cannot crash a member, delay messages or start an additional member.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class TestCluster implements AutoCloseable {
     private static final int MEMBERS_MAX = 9;
     private static final Set<String> OWN_SETTINGS = Set.of(

@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** A member of a {@link TestCluster}. It stays the same object across restarts. Thread-safe. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class TestMember {
     final TestCluster cluster;
     final String peerUrl;

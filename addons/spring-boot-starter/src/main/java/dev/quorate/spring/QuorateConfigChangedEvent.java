@@ -15,7 +15,7 @@ import org.springframework.context.ApplicationEvent;
  * event. Listeners run on the thread that rebinds the beans, so the next change waits until they return. If a listener
  * throws, the change stays in effect, and the remaining listeners miss the event.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class QuorateConfigChangedEvent extends ApplicationEvent {
     private static final long serialVersionUID = 1L;
 

@@ -38,7 +38,7 @@ import org.apiguardian.api.API;
  * <p>With ShedLock's {@code KeepAliveLockProvider}, the unlock waits for a pending extension. If the process ends
  * before a release succeeds, the lock stays until {@code lockAtMostFor} has passed.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class QuorateLockProvider implements ExtensibleLockProvider {
     private static final Log LOG = LogFactory.getLog(QuorateLockProvider.class);
     private static final int ATTEMPTS = 3;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A value may be a slice of a larger array. Immutable and thread-safe, provided that the array is never modified
  * after a value was created from it.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class Bytes implements Comparable<Bytes> {
     /** Empty sequence. */
     public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);

@@ -4,7 +4,7 @@ package dev.quorate.api.bytes;
 import org.apiguardian.api.API;
 
 /** Thrown by decoders if bytes are not a valid protobuf message. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class MalformedProtoException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

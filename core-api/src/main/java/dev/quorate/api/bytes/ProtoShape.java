@@ -14,7 +14,7 @@ import org.apiguardian.api.API;
  *
  * <p>Immutable.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class ProtoShape {
     private static final byte NUMBER = 1 << ProtoReader.WIRE_VARINT;
     private static final byte BYTES = 1 << ProtoReader.WIRE_BYTES;

@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  * <p>Following proto3, methods such as {@link #varint} and {@link #bytes} omit a field that is zero, false or empty.
  * Methods with the suffix {@code Always} write it. Fields are written in the order of the calls. Not thread-safe.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class ProtoWriter {
     private static final int WIRE_VARINT = 0;
     private static final int WIRE_BYTES = 2;

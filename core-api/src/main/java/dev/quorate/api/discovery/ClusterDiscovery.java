@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  * Finds the members of a new cluster. Found by {@link java.util.ServiceLoader} when the configuration of a member
  * without a log asks for it. Methods block.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface ClusterDiscovery {
     /**
      * Registers this member with a discovery service, and waits without a time limit until all members have done so.

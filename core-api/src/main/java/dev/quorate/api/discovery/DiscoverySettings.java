@@ -17,7 +17,7 @@ import org.apiguardian.api.API;
  * @param domain DNS domain with SRV records; empty for none
  * @param service suffix of the service name in the records; empty for none
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record DiscoverySettings(
         String url,
         String proxy,

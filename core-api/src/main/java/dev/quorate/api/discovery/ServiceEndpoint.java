@@ -14,7 +14,7 @@ import org.apiguardian.api.API;
  * @param priority endpoints with the lowest number are used as long as one of them can be reached
  * @param weight share of the connections among endpoints of the same priority; 0 without a preference
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record ServiceEndpoint(String scheme, String host, int port, int priority, int weight) {
     /**
      * Returns host and port.

@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  *
  * <p>Source: etcd v3.7.1, {@code api/v3rpc/rpctypes/error.go} and {@code server/etcdserver/api/v3rpc/util.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public enum EtcdError {
     /** The key of a request, or of a compare or operation in a transaction, is empty. */
     EMPTY_KEY(StatusCode.INVALID_ARGUMENT, "etcdserver: key is not provided"),

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Expected failure of a request, with the status code and text that clients receive. It has no stack trace, because it
  * is part of the API and not an error of the program.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class EtcdException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

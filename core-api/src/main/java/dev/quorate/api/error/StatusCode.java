@@ -4,7 +4,7 @@ package dev.quorate.api.error;
 import org.apiguardian.api.API;
 
 /** Status codes of gRPC. {@link #ordinal()} is the number on the wire. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public enum StatusCode {
     /** The call has succeeded. */
     OK,

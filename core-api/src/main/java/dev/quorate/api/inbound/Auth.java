@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * {@link dev.quorate.api.error.EtcdException} for expected outcomes. For an application, they complete on an executor.
  * For a transport, they complete on a thread of the member, where a callback must not block. Thread-safe.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface Auth {
     /**
      * Enables authentication: from then on, each request needs a user with the required permissions.

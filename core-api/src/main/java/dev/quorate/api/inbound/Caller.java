@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * @param certificateName common name of the verified client certificate; empty if there is none
  * @param address network address of the client, for log messages; empty if there is none
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record Caller(boolean trusted, String user, String token, String certificateName, String address) {
     /** The program that embeds the member. */
     public static final Caller TRUSTED = new Caller(true, "", "", "", "");

@@ -26,7 +26,7 @@ import org.apiguardian.api.API;
  * {@link dev.quorate.api.error.EtcdException} for expected outcomes. For an application, they complete on an executor.
  * For a transport, they complete on a thread of the member, where a callback must not block. Thread-safe.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface Elections {
     /**
      * Campaigns in an election. Waits until all earlier candidates have left it.

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.apiguardian.api.API;
 
 /** Health of a member, for supervisors and dashboards. Thread-safe. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface Health {
     /**
      * Result of a check.

@@ -21,7 +21,7 @@ import org.apiguardian.api.API;
  * {@link dev.quorate.api.error.EtcdException} for expected outcomes. For an application, they complete on an executor.
  * For a transport, they complete on a thread of the member, where a callback must not block. Thread-safe.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface Locks {
     /**
      * Acquires a lock. Waits until all earlier requests for it have released it.

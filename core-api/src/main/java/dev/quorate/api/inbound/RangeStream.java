@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe. Each call may come from another thread if the calls are ordered by a happens-before relation.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface RangeStream {
     /**
      * Reads the next chunk. May block on disk reads.

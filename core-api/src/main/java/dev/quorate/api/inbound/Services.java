@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 
 /** Services of a member. Thread-safe. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface Services {
     /**
      * Returns the services with the permissions of a caller, for one request. A transport calls this once per request

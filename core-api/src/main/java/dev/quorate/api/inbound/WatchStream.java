@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe, except that {@link #poll} must be called by one thread at a time.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface WatchStream extends AutoCloseable {
     /** Creates a watcher. The response, whether success or failure, is returned by {@link #poll}. */
     void create(WatchCreateRequest request);

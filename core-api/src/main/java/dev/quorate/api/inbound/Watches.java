@@ -4,7 +4,7 @@ package dev.quorate.api.inbound;
 import org.apiguardian.api.API;
 
 /** Watches for changes of keys. Thread-safe. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface Watches {
     /**
      * Opens a stream, which can have any number of watchers.

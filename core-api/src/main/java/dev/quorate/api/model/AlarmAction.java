@@ -4,7 +4,7 @@ package dev.quorate.api.model;
 import org.apiguardian.api.API;
 
 /** Action of an {@link AlarmRequest}. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public enum AlarmAction {
     /** List alarms. */
     GET,

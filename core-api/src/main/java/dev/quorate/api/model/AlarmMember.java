@@ -8,5 +8,5 @@ import org.apiguardian.api.API;
  *
  * @param memberId member id, unsigned
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AlarmMember(long memberId, AlarmType alarm) {}

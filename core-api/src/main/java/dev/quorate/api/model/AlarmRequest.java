@@ -9,5 +9,5 @@ import org.apiguardian.api.API;
  * @param action requested action
  * @param memberId member id, unsigned; 0 selects the alarms of all members when listing
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AlarmRequest(AlarmAction action, long memberId, AlarmType alarm) {}

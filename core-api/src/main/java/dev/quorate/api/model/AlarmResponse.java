@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  *
  * @param alarms alarms that were listed, raised or cleared
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AlarmResponse(ResponseHeader header, List<AlarmMember> alarms) {
     /** Copies the list. */
     public AlarmResponse {

@@ -4,7 +4,7 @@ package dev.quorate.api.model;
 import org.apiguardian.api.API;
 
 /** Type of an alarm. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public enum AlarmType {
     /** No alarm; selects all types when listing. */
     NONE,

@@ -8,5 +8,5 @@ import org.apiguardian.api.API;
  *
  * @param name name of the user or role
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AuthNameRequest(String name) {}

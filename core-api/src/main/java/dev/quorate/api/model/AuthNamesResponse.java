@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  *
  * @param names the names, sorted
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AuthNamesResponse(ResponseHeader header, List<String> names) {
     /** Copies the list. */
     public AuthNamesResponse {

@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  *
  * @param permissions the permissions, sorted by first key
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AuthRoleGetResponse(ResponseHeader header, List<Permission> permissions) {
     /** Copies the list. */
     public AuthRoleGetResponse {

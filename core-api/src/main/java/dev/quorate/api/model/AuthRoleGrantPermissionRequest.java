@@ -10,6 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param role name of the role
  * @param permission the permission; null if the message has none
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AuthRoleGrantPermissionRequest(
         String role, @Nullable Permission permission) {}

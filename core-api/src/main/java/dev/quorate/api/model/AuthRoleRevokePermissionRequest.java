@@ -9,5 +9,5 @@ import org.apiguardian.api.API;
  * @param role name of the role
  * @param range the range, exactly as it was granted
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AuthRoleRevokePermissionRequest(String role, KeyRange range) {}

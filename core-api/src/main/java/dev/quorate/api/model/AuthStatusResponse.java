@@ -9,5 +9,5 @@ import org.apiguardian.api.API;
  * @param enabled whether requests need a user
  * @param authRevision auth revision, which grows with each change of users, roles and permissions
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AuthStatusResponse(ResponseHeader header, boolean enabled, long authRevision) {}

@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  * @param password plain password, at most 72 bytes
  * @param noPassword whether the user has no password and can only use a client certificate
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AuthUserAddRequest(String name, String password, boolean noPassword) {
     /**
      * Returns a request to add a user with a password.

@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  * @param password plain password, at most 72 bytes
  * @param hashedPassword bcrypt hash in Base64, whose line breaks are ignored; used only if {@code password} is empty
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AuthUserChangePasswordRequest(String name, String password, String hashedPassword) {
     /**
      * Returns a request with a plain password.

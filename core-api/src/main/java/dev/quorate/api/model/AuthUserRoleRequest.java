@@ -9,5 +9,5 @@ import org.apiguardian.api.API;
  * @param user name of the user
  * @param role name of the role
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AuthUserRoleRequest(String user, String role) {}

@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  * @param name name of the user
  * @param password plain password
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AuthenticateRequest(String name, String password) {
     /** Omits the password, which must not be logged. */
     @Override

@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
  *
  * @param token token that identifies the user in later requests
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AuthenticateResponse(ResponseHeader header, String token) {
     /** Omits the token, which must not be logged. */
     @Override

@@ -10,5 +10,5 @@ import org.apiguardian.api.API;
  * @param lease lease that bounds the leadership; 0 lets the server grant one
  * @param value value that the leader publishes
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record CampaignRequest(Bytes name, long lease, Bytes value) {}

@@ -8,5 +8,5 @@ import org.apiguardian.api.API;
  *
  * @param leader leadership, required by the requests of a leader
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record CampaignResponse(ResponseHeader header, Leader leader) {}

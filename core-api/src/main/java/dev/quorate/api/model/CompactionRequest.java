@@ -9,5 +9,5 @@ import org.apiguardian.api.API;
  * @param revision oldest revision that can be read after the compaction
  * @param physical whether to respond only after the compacted records were deleted from storage
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record CompactionRequest(long revision, boolean physical) {}

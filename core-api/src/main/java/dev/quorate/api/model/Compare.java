@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
  * @param number operand for numeric targets; 0 for {@link CompareTarget#VALUE}
  * @param value operand for {@link CompareTarget#VALUE}; otherwise empty
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record Compare(CompareTarget target, CompareResult result, KeyRange range, long number, Bytes value) {
 
     /**

@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
  *
  * @param prevKv whether to return the deleted key-value pairs
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record DeleteRangeRequest(KeyRange range, boolean prevKv) implements RequestOp {
 
     /**

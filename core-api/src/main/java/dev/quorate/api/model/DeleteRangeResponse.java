@@ -9,5 +9,5 @@ import org.apiguardian.api.API;
  * @param deleted number of deleted keys
  * @param prevKvs deleted pairs in key order; empty unless requested
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record DeleteRangeResponse(ResponseHeader header, long deleted, KeyValues prevKvs) implements ResponseOp {}

@@ -4,7 +4,7 @@ package dev.quorate.api.model;
 import org.apiguardian.api.API;
 
 /** Action of a {@link DowngradeRequest}. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public enum DowngradeAction {
     /** Check whether the downgrade is possible. */
     VALIDATE,

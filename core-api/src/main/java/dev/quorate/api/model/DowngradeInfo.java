@@ -9,5 +9,5 @@ import org.apiguardian.api.API;
  * @param enabled whether a downgrade is in progress
  * @param targetVersion target version; empty if no downgrade is in progress
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record DowngradeInfo(boolean enabled, String targetVersion) {}

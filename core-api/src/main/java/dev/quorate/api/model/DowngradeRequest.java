@@ -9,5 +9,5 @@ import org.apiguardian.api.API;
  * @param action requested action
  * @param version target version, such as {@code 3.6}; ignored by {@link DowngradeAction#CANCEL}
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record DowngradeRequest(DowngradeAction action, String version) {}

@@ -8,5 +8,5 @@ import org.apiguardian.api.API;
  *
  * @param version cluster version, such as {@code 3.7}
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record DowngradeResponse(ResponseHeader header, String version) {}

@@ -4,7 +4,7 @@ package dev.quorate.api.model;
 import org.apiguardian.api.API;
 
 /** Versions of etcd that this server is compatible with. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class EtcdVersion {
     /** Server version in responses. */
     public static final String SERVER = "3.7.5";

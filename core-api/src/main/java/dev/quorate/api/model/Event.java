@@ -10,5 +10,5 @@ import org.jspecify.annotations.Nullable;
  * @param kv key-value pair after the change; for a deletion only key and mod revision are set
  * @param prevKv pair before the change; null if it did not exist, was not requested, or is compacted
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record Event(EventType type, KeyValue kv, @Nullable KeyValue prevKv) {}

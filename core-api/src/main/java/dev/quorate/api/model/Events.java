@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #get} decodes on each call. Immutable.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class Events extends AbstractList<Event> implements RandomAccess {
     /** Empty list. */
     public static final Events EMPTY = new Events(List.of());

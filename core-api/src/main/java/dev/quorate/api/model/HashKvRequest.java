@@ -8,5 +8,5 @@ import org.apiguardian.api.API;
  *
  * @param revision last revision to include; 0 for the current one
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record HashKvRequest(long revision) {}

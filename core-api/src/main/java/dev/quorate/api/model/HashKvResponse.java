@@ -10,5 +10,5 @@ import org.apiguardian.api.API;
  * @param compactRevision compact revision at which the hash was computed; -1 if the store was never compacted
  * @param hashRevision last revision that the hash includes
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record HashKvResponse(ResponseHeader header, int hash, long compactRevision, long hashRevision) {}

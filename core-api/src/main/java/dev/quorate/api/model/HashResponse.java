@@ -8,5 +8,5 @@ import org.apiguardian.api.API;
  *
  * @param hash CRC-32C, unsigned
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record HashResponse(ResponseHeader header, int hash) {}

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * @param key first key, inclusive
  * @param end empty for the single key; one zero byte for all keys from {@code key} on; otherwise the end, exclusive
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record KeyRange(Bytes key, Bytes end) {
 
     /** End of a range that has no upper bound. */

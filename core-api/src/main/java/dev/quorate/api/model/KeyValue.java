@@ -16,7 +16,7 @@ import org.apiguardian.api.API;
  * @param value the value; may be empty
  * @param lease id of the attached lease; 0 for none
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record KeyValue(Bytes key, long createRevision, long modRevision, long version, Bytes value, long lease) {
 
     /**

@@ -10,5 +10,5 @@ import org.apiguardian.api.API;
  * @param key key that represents the leadership
  * @param revision create revision of the key
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record Leader(Bytes name, Bytes key, long revision, long lease) {}

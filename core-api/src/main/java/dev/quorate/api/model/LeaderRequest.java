@@ -5,5 +5,5 @@ import dev.quorate.api.bytes.Bytes;
 import org.apiguardian.api.API;
 
 /** Request for the current leader of an election, or for all leaders from now on. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LeaderRequest(Bytes name) {}

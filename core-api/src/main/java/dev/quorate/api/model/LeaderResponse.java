@@ -8,5 +8,5 @@ import org.apiguardian.api.API;
  *
  * @param kv key of the leader with its published value
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LeaderResponse(ResponseHeader header, KeyValue kv) {}

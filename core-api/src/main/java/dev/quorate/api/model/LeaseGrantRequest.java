@@ -9,5 +9,5 @@ import org.apiguardian.api.API;
  * @param ttlSeconds requested TTL
  * @param id requested lease id; 0 lets the server choose one
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LeaseGrantRequest(long ttlSeconds, long id) {}

@@ -8,5 +8,5 @@ import org.apiguardian.api.API;
  *
  * @param ttlSeconds granted TTL, at least the minimum of the server
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LeaseGrantResponse(ResponseHeader header, long id, long ttlSeconds) {}

@@ -4,5 +4,5 @@ package dev.quorate.api.model;
 import org.apiguardian.api.API;
 
 /** Request to renew a lease. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LeaseKeepAliveRequest(long id) {}

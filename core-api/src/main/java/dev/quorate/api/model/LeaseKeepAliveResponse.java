@@ -8,5 +8,5 @@ import org.apiguardian.api.API;
  *
  * @param ttlSeconds new TTL; 0 if the lease does not exist
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LeaseKeepAliveResponse(ResponseHeader header, long id, long ttlSeconds) {}

@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  *
  * @param ids ids of the leases known to the member, in order of expiry
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LeaseLeasesResponse(ResponseHeader header, List<Long> ids) {
     /** Copies the list. */
     public LeaseLeasesResponse {

@@ -4,5 +4,5 @@ package dev.quorate.api.model;
 import org.apiguardian.api.API;
 
 /** Request to revoke a lease and delete the keys attached to it. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LeaseRevokeRequest(long id) {}

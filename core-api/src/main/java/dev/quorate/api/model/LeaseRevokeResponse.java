@@ -4,5 +4,5 @@ package dev.quorate.api.model;
 import org.apiguardian.api.API;
 
 /** Response to a revoked lease. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LeaseRevokeResponse(ResponseHeader header) {}

@@ -8,5 +8,5 @@ import org.apiguardian.api.API;
  *
  * @param keys whether to return the keys attached to the lease
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LeaseTimeToLiveRequest(long id, boolean keys) {}

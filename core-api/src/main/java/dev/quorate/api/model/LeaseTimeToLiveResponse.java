@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  * @param ttlSeconds remaining TTL, rounded down; -1 if the lease does not exist
  * @param keys attached keys; empty unless requested
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LeaseTimeToLiveResponse(
         ResponseHeader header, long id, long ttlSeconds, long grantedTtlSeconds, List<Bytes> keys) {
     /** Copies the list. */

@@ -9,5 +9,5 @@ import org.apiguardian.api.API;
  *
  * @param lease lease that bounds the ownership; 0 lets the server grant one
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LockRequest(Bytes name, long lease) {}

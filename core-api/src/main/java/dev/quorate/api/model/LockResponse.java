@@ -9,5 +9,5 @@ import org.apiguardian.api.API;
  *
  * @param key ownership key; exists as long as the lock is held and is needed to release it
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LockResponse(ResponseHeader header, Bytes key) {}

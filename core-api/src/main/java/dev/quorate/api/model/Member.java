@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * @param clientUrls URLs for clients; empty until the member has started
  * @param learner whether the member is a learner
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record Member(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {
     /** Copies the lists. */
     public Member {

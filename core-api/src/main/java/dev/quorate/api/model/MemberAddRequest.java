@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * @param peerUrls URLs on which the new member listens for its peers
  * @param learner whether the member joins as a learner
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record MemberAddRequest(List<String> peerUrls, boolean learner) {
     /** Copies the list. */
     public MemberAddRequest {

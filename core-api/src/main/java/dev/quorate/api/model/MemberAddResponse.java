@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  * @param member the new member, without name and client URLs
  * @param members all members including the new one, by id
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record MemberAddResponse(ResponseHeader header, Member member, List<Member> members) {
     /** Copies the list. */
     public MemberAddResponse {

@@ -8,5 +8,5 @@ import org.apiguardian.api.API;
  *
  * @param linearizable whether the list must be linearizable; if false, the member answers from its own state
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record MemberListRequest(boolean linearizable) {}

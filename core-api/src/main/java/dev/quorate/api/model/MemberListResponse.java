@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  *
  * @param members all members, by id
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record MemberListResponse(ResponseHeader header, List<Member> members) {
     /** Copies the list. */
     public MemberListResponse {

@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  *
  * @param id member id, unsigned
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record MemberUpdateRequest(long id, List<String> peerUrls) {
     /** Copies the list. */
     public MemberUpdateRequest {

@@ -8,5 +8,5 @@ import org.apiguardian.api.API;
  *
  * @param targetId id of the member that becomes leader, unsigned
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record MoveLeaderRequest(long targetId) {}

@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
  *
  * @param type covered kind of access
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record Permission(PermissionType type, KeyRange range) {
     /**
      * Returns whether this permission covers a kind of access.

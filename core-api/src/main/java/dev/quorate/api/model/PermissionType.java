@@ -4,7 +4,7 @@ package dev.quorate.api.model;
 import org.apiguardian.api.API;
 
 /** Kind of access that a {@link Permission} covers. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public enum PermissionType {
     /** Ranges, compares and watches. */
     READ,

@@ -11,5 +11,5 @@ import org.jspecify.annotations.Nullable;
  * @param leader leadership from {@link CampaignResponse#leader()}; null if the message has none, which the server
  *     refuses
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record ProclaimRequest(@Nullable Leader leader, Bytes value) {}

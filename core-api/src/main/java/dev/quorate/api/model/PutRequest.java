@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * @param ignoreValue whether to keep the current value
  * @param ignoreLease whether to keep the current lease
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record PutRequest(Bytes key, Bytes value, long lease, boolean prevKv, boolean ignoreValue, boolean ignoreLease)
         implements RequestOp {
 

@@ -9,5 +9,5 @@ import org.jspecify.annotations.Nullable;
  *
  * @param prevKv previous key-value pair; null if it did not exist or was not requested
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record PutResponse(ResponseHeader header, @Nullable KeyValue prevKv) implements ResponseOp {}

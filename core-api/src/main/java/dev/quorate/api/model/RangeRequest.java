@@ -19,7 +19,7 @@ import org.apiguardian.api.API;
  * @param minCreateRevision minimum create revision; 0 for no bound
  * @param maxCreateRevision maximum create revision; 0 for no bound
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 // More than seven components: fields of the etcd message; has a builder
 public record RangeRequest(
         KeyRange range,

@@ -10,5 +10,5 @@ import org.apiguardian.api.API;
  * @param more whether the range has more keys than the limit
  * @param count number of keys in the range, regardless of the limit and of revision bounds
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record RangeResponse(ResponseHeader header, KeyValues kvs, boolean more, long count) implements ResponseOp {}

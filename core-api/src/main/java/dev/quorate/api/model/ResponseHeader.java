@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  * @param revision revision of the store when the response was created; 0 for services that do not use the store
  * @param raftTerm Raft term of the member, unsigned
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record ResponseHeader(long clusterId, long memberId, long revision, long raftTerm) {
 
     /** Returns a header that has only a revision, as in the nested responses of a transaction. */

@@ -4,5 +4,5 @@ package dev.quorate.api.model;
 import org.apiguardian.api.API;
 
 /** Response to an operation of a transaction. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public sealed interface ResponseOp permits RangeResponse, PutResponse, DeleteRangeResponse, TxnResponse {}

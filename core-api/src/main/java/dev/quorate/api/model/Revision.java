@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * @param main main revision; the first change of a store has 2
  * @param sub position within the main revision, from 0
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record Revision(long main, long sub) implements Comparable<Revision> {
 
     @Override

@@ -12,5 +12,5 @@ import org.apiguardian.api.API;
  * @param blob content of the chunk
  * @param version version of the storage schema, such as {@code 3.7.0}; empty if the store has none yet
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record SnapshotResponse(long remainingBytes, Bytes blob, String version) {}

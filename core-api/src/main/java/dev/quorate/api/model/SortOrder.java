@@ -4,7 +4,7 @@ package dev.quorate.api.model;
 import org.apiguardian.api.API;
 
 /** Direction in which the keys of a range are sorted. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public enum SortOrder {
     /** No sorting: key order. */
     NONE,

@@ -16,7 +16,7 @@ import org.apiguardian.api.API;
  * @param storageVersion version of the storage schema; empty if unknown
  * @param downgrade state of a cluster downgrade
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 // More than seven components: fields of the etcd message
 public record StatusResponse(
         ResponseHeader header,

@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  * @param success operations to execute if all conditions hold
  * @param failure operations to execute otherwise
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record TxnRequest(List<Compare> compares, List<RequestOp> success, List<RequestOp> failure)
         implements RequestOp {
     /** Copies the lists. */

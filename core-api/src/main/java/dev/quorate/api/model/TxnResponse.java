@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * @param succeeded whether all conditions held
  * @param responses responses to the executed operations, in their order
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record TxnResponse(ResponseHeader header, boolean succeeded, List<ResponseOp> responses) implements ResponseOp {
     /** Copies the list. */
     public TxnResponse {

@@ -9,5 +9,5 @@ import org.apiguardian.api.API;
  *
  * @param key ownership key from {@link LockResponse#key()}
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record UnlockRequest(Bytes key) {}

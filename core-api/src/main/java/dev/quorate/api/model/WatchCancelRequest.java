@@ -4,5 +4,5 @@ package dev.quorate.api.model;
 import org.apiguardian.api.API;
 
 /** Request to cancel a watcher. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record WatchCancelRequest(long watchId) implements WatchRequest {}

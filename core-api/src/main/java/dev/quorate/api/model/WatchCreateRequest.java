@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
  * @param watchId requested watcher id; 0 lets the server choose one
  * @param fragment whether to split large responses
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record WatchCreateRequest(
         KeyRange range,
         long startRevision,

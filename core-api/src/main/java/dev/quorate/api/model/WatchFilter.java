@@ -4,7 +4,7 @@ package dev.quorate.api.model;
 import org.apiguardian.api.API;
 
 /** Events that a watcher does not report. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public enum WatchFilter {
     /** Omit puts. */
     NO_PUT,

@@ -4,5 +4,5 @@ package dev.quorate.api.model;
 import org.apiguardian.api.API;
 
 /** Message that a client sends on a watch stream. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public sealed interface WatchRequest permits WatchCreateRequest, WatchCancelRequest, WatchProgressRequest {}

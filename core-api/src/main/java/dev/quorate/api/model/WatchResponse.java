@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
  * @param fragment whether the next response continues the events of the same revision
  * @param events events in order
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 // More than seven components: fields of the etcd message
 public record WatchResponse(
         ResponseHeader header,

@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
  * Source of time. The server core does not read the system clock itself, so that tests can control the time.
  * Thread-safe.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface Clock {
     /**
      * Returns a time that never goes back.

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * <p>Registering the same name with the same labels again returns the same instrument. Instruments are thread-safe and
  * cheap enough for the request path.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface Metrics {
     /** Registry that discards all values. */
     @SuppressWarnings("ClassInitializationDeadlock") // no other code refers to NoMetrics

@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  *
  * @see dev.quorate.api.inbound.Health
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 @FunctionalInterface
 public interface StallDetector {
     /** Detector that monitors nothing. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param ended when it has ended; null while it lasts
  * @param details the prefixes, users and client addresses behind the cause, which only root may see; may be empty
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record Problem(
         String code,
         String subject,

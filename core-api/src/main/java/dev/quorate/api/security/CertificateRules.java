@@ -17,7 +17,7 @@ import org.apiguardian.api.API;
  *     run the tasks of the engine on a thread that may block
  * @param serverName host name for which the certificates of servers must be valid; empty for the host of their URL
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record CertificateRules(
         boolean clientsRequired,
         List<String> commonNames,

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.apiguardian.api.API;
 
 /** Password hashing and token signing. Found by {@link java.util.ServiceLoader}. Thread-safe. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface CredentialProvider {
     /** Returns the hasher for passwords. */
     PasswordHasher passwords();

@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
  * Hashes passwords with bcrypt. Thread-safe. Each call needs milliseconds to seconds of CPU time, so callers should run
  * it on a dedicated pool.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface PasswordHasher {
     /** Longest password that bcrypt accepts, in bytes. */
     int PASSWORD_BYTES_MAX = 72;

@@ -19,7 +19,7 @@ import org.apiguardian.api.API;
  * @param clientAuth whether clients must present a certificate
  * @param protocols versions and cipher suites
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record Tls(Credentials server, Credentials client, boolean clientAuth, TlsProtocols protocols) {
     /**
      * Key manager and trust manager. Both read files, so they must not be called on an event loop.

@@ -18,7 +18,7 @@ import org.apiguardian.api.API;
  * @param selfSigned whether {@link TlsProvider#selfSigned} has made the certificate. Only {@link TlsSettings#of} reads
  *     it
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 // More than seven components: the last two were released before TlsSettings
 public record TlsFiles(
         String certFile,

@@ -17,7 +17,7 @@ import org.apiguardian.api.API;
  * @param cipherSuites enabled suites of these versions as the JDK names them, in the order of preference. A TLS library
  *     may lack some of them
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record TlsProtocols(List<String> versions, List<String> cipherSuites) {
     private static final String TLS_1_2 = "TLSv1.2";
     private static final String TLS_1_3 = "TLSv1.3";

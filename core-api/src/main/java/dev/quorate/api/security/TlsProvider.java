@@ -17,7 +17,7 @@ import org.apiguardian.api.API;
 /**
  * Loads and creates certificates. Found by {@link java.util.ServiceLoader}. Thread-safe. Methods block on disk access.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface TlsProvider {
     /**
      * Loads certificates and keys. Changes of their files apply to later connections.

@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * @param selfSigned whether the certificate of this member is self-signed by {@link TlsProvider#selfSigned}. As other
  *     members have such certificates too, those of servers are not verified
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record TlsSettings(TlsFiles files, CertificateRules rules, TlsProtocols protocols, boolean selfSigned) {
     /** No TLS. */
     public static final TlsSettings NONE =

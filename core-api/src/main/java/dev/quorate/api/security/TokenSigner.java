@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** Signs and verifies tokens that name a user: JSON Web Tokens with the claims of etcd. Thread-safe. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface TokenSigner {
     /**
      * Creates a token.

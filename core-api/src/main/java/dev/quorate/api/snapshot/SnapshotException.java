@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown if a snapshot file is malformed, or if a store cannot be written as a snapshot. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class SnapshotException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -6,7 +6,7 @@ import java.util.List;
 import org.apiguardian.api.API;
 
 /** Open snapshot file. Its pages were verified when it was opened. Confined to one thread. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface SnapshotFile extends AutoCloseable {
     /** Returns the size of the snapshot without the trailing hash. */
     long sizeBytes();

@@ -22,7 +22,7 @@ import org.apiguardian.api.API;
  * }
  * }</pre>
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface SnapshotFormat {
     /**
      * Computes the layout of the snapshot of a store. Reads all rows once.

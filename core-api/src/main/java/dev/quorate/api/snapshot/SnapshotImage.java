@@ -5,7 +5,7 @@ import java.io.InputStream;
 import org.apiguardian.api.API;
 
 /** Snapshot with a computed layout. It can be produced any number of times, always with the same bytes. Thread-safe. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface SnapshotImage {
     /** Returns the size of the snapshot without a trailing hash. */
     long sizeBytes();

@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  * @param name name in snapshots and hashes
  * @param number unique number from 0 to 255, which must never be reused; engines may store it as a prefix of each key
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record Bucket(String name, int number) {
     /**
      * Checks the number.

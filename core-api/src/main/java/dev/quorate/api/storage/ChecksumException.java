@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Cause of a failure that proves a local file corrupt. A missing or truncated file, a permission error, a full disk and
  * an unknown format never have this cause.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class ChecksumException extends IOException {
     @Serial
     private static final long serialVersionUID = 1;

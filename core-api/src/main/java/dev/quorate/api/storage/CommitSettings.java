@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * @param sync whether commits wait until the disk has stored them; if false, a crash of the machine can damage the
  *     store
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record CommitSettings(int intervalMillis, int changesMax, boolean sync) {
     /** Defaults of etcd. */
     public static final CommitSettings DEFAULTS = new CommitSettings(100, 10_000, true);

@@ -42,7 +42,7 @@ import org.apiguardian.api.API;
  * engine.flush();                  // durable now: engine.durableMark() >= index
  * }</pre>
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface StorageEngine extends StorageReader, AutoCloseable {
     /**
      * Applies a batch atomically. Must be called by one thread at a time.

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.apiguardian.api.API;
 
 /** Factory of one kind of {@link StorageEngine}. Found by {@link java.util.ServiceLoader} and selected by name. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface StorageEngineProvider {
     /**
      * Returns the name that selects the engine in a configuration.

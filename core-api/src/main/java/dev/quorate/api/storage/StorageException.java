@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Thrown if a disk or file operation fails. If a write fails, the member must stop, because it cannot know what was
  * stored.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

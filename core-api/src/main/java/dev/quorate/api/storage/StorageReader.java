@@ -7,7 +7,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** Read access to the current state of a store ({@link StorageEngine}) or to a fixed one ({@link StorageSnapshot}). */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface StorageReader {
     /** Size in bytes of the values after which {@link #readAhead} reads no further row. */
     int READ_AHEAD_BYTES = 512 << 10;

@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * <p>Copies keys and values, so the caller may reuse its arrays. Can be cleared and reused after it was written. Not
  * thread-safe.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class WriteBatch {
     private static final int KEPT_BYTES_MAX = 8 << 20;
     private static final int SPARE_CHANGES = 8;

@@ -14,7 +14,7 @@ import org.apiguardian.api.API;
  * Transport that serves the API to clients. Found by {@link java.util.ServiceLoader}. A member with client URLs starts
  * every transport on the class path.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface ApiTransport {
     /** Returns the name of the transport in logs. */
     String name();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param tracer records spans; null for none. Not offered to other programs
  * @param clients receives failed and expensive calls. Not offered to other programs
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record CallMonitoring(
         Duration slowCall,
         boolean histograms,

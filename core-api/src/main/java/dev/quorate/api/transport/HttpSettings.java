@@ -16,7 +16,7 @@ import org.apiguardian.api.API;
  * @param v2 whether to serve the v2 API and the discovery service
  * @param console whether to serve the console at {@code /console}. It needs the gateway
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record HttpSettings(
         List<String> urls, Set<String> origins, Set<String> hosts, boolean gateway, boolean v2, boolean console) {
     /** Defaults of etcd. */

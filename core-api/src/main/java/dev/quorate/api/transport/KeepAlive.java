@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  * @param interval idle time after which the server pings the client
  * @param timeout time without a response to a ping after which the server closes the connection
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record KeepAlive(Duration clientIntervalMin, Duration interval, Duration timeout) {
     /** Defaults of etcd. */
     public static final KeepAlive DEFAULTS =

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param monitoring measurements and log lines of calls
  * @param reusePort whether other processes may listen on the same ports
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 // More than seven components: one per kind of setting
 public record ListenerSettings(
         List<String> clientUrls,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Serves metrics and health checks on ports of their own, which are open before the member has joined its cluster.
  * Found by {@link java.util.ServiceLoader}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface MetricsEndpoint {
     /**
      * Starts to listen.

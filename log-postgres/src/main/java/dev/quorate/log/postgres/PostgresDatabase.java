@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A PostgreSQL database that holds the log of a store. It needs version 14 or later. Immutable; creating one does not
  * contact the database.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class PostgresDatabase implements LogDatabase {
     private static final String DEFAULT_SCHEMA = "quorate";
     private static final int TIMEOUT_MILLIS = 10_000;

@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/server.go}, {@code stopWithDelay}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class MemberRemovedException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * @param bcryptCost binary logarithm of the rounds of a password hash, from 4 to 31; otherwise 10 is used
  * @param auditLog file for the audit log, or {@code stdout}; empty for no audit log
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AuthConfig(String token, Duration simpleTokenTtl, int bcryptCost, String auditLog) {
     /** Defaults of etcd, without an audit log. */
     public static final AuthConfig DEFAULTS = new AuthConfig("simple", Duration.ofMinutes(5), 10, "");

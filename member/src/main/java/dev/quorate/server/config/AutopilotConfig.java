@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
  * @param initialSnapshot the snapshot, or the directory of backups, from which empty seeds bootstrap their cluster
  * @param initialUrl a bucket of backups instead of {@code initialSnapshot}, see {@link BackupConfig#url}
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record AutopilotConfig(
         boolean enabled,
         Duration removeAfter,

@@ -18,7 +18,7 @@ import org.apiguardian.api.API;
  * @param keyFile file with the {@code age} keys for buckets; the first one encrypts
  * @param logInterval time between two uploads to the log archive; zero for no archive
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record BackupConfig(
         Optional<Path> folder,
         Duration interval,

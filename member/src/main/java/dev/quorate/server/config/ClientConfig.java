@@ -18,7 +18,7 @@ import org.apiguardian.api.API;
  * @param concurrentStreamsMax maximum number of streams of a client connection
  * @param keepAlive pings on client connections
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record ClientConfig(
         List<String> listenUrls,
         List<String> advertiseUrls,

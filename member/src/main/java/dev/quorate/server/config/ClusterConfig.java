@@ -20,7 +20,7 @@ import org.apiguardian.api.API;
  * @param discovery how to find the initial members, in place of {@code initialMembers}
  * @param autopilot care of membership and space without an operator
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 // More than seven components: one per flag or group of flags
 public record ClusterConfig(
         Optional<InitialCluster> initialMembers,

@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * @param batchPause pause between two batches
  * @param keepsAll whether the retention was set to 0, so that the autopilot does not limit the history either
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record CompactionConfig(
         Mode autoMode, long autoRetention, int batchLimit, Duration batchPause, boolean keepsAll) {
     /** Defaults of etcd, but without its pause of 10 ms. */

@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * @param snapshotCount applied entries between two snapshots of the Raft log
  * @param snapshotCatchUpEntries entries to retain behind a snapshot for slow followers
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record ConsensusConfig(
         long heartbeatMillis,
         long electionMillis,

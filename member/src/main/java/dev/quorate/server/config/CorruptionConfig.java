@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * @param compactionInterval interval at which the leader compares the hashes that members store during compactions;
  *     zero for never
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record CorruptionConfig(boolean atStart, Duration interval, Duration compactionInterval) {
     /** Defaults of etcd: no checks. */
     public static final CorruptionConfig DEFAULTS = new CorruptionConfig(false, Duration.ZERO, Duration.ZERO);

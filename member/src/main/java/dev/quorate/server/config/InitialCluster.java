@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
  *
  * @param members peer URLs by member name, sorted
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record InitialCluster(SortedMap<String, List<String>> members) {
     /** Copies and sorts the members and their URLs. */
     public InitialCluster {

@@ -4,7 +4,7 @@ package dev.quorate.server.config;
 import org.apiguardian.api.API;
 
 /** Thrown when a setting is invalid, or contradicts another one. The message names settings by their flags. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class InvalidSettingException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * @param fastKeepAlive whether the leader renews a lease that it knows before it has applied all committed entries
  * @param priorityRevoke whether leases can still be revoked while a member is too far behind for other writes
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LeaseConfig(boolean checkpoint, boolean fastKeepAlive, boolean priorityRevoke) {
     /** Defaults of etcd. */
     public static final LeaseConfig DEFAULTS = new LeaseConfig(false, true, false);

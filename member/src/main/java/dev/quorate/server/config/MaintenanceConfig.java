@@ -17,7 +17,7 @@ import org.apiguardian.api.API;
  * @param stopServingOnDefragmentation whether the gRPC health service reports {@code NOT_SERVING} while a client
  *     defragments the storage
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record MaintenanceConfig(
         MonitoringConfig monitoring,
         CorruptionConfig corruption,

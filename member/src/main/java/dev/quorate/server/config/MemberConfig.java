@@ -27,7 +27,7 @@ import org.apiguardian.api.API;
  * @param service limits and background work of the key-value service
  * @param maintenance monitoring, corruption checks, backups and defragmentation
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 // More than seven components: one per group of settings
 public record MemberConfig(
         String name,

@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  * @param slowCall duration above which a unary gRPC call is logged as slow
  * @param callHistograms whether the metrics contain the duration of calls per gRPC method
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record MonitoringConfig(Duration slowApply, Duration slowCall, boolean callHistograms) {
     /** Defaults of etcd. */
     public static final MonitoringConfig DEFAULTS =

@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * @param transport name of the peer transport: {@code http}, the protocol of etcd, or {@code grpc}
  * @param sockets options of sockets
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record PeerConfig(
         List<String> listenUrls, List<String> advertiseUrls, TlsConfig tls, String transport, SocketConfig sockets) {
     /** Defaults of etcd, without a URL to listen on. */

@@ -22,7 +22,7 @@ import org.apiguardian.api.API;
  *     heap, or half of it for an embedded member
  * @param prefixQuotaFile rules that limit the keys and bytes under prefixes; reloaded when the file changes
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 // More than seven components: one per limit or group of settings
 public record ServiceConfig(
         long quotaBytes,

@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * @param writeTimeout time without progress after which a write closes the connection to another member
  * @param localAddress source IP address of connections to other members; empty to let the system choose
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record SocketConfig(boolean reusePort, Duration readTimeout, Duration writeTimeout, String localAddress) {
     /** Defaults of etcd. */
     public static final SocketConfig DEFAULTS =

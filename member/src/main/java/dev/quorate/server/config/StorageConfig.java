@@ -19,7 +19,7 @@ import org.apiguardian.api.API;
  *     data
  * @param commits when the engine {@code bbolt} commits; other engines have their own schedule
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record StorageConfig(
         String engine,
         Path dataDir,

@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  * @param auto whether to create a self-signed certificate in the data directory if no files are given
  * @param selfSignedYears validity of a self-signed certificate in years
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record TlsConfig(TlsSettings settings, boolean auto, int selfSignedYears) {
     /** No TLS. */
     public static final TlsConfig NONE = new TlsConfig(TlsSettings.NONE, false, 1);

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The target holds the job and the position of the copy, so that another process can continue it. Listings omit
  * hidden nodes, so these are neither copied nor counted.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class LiveCopy {
     /** Maximum number of keys in one transaction. */
     public static final int BATCH = 100;

@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
  * @param omitted empty directories, and files that were dropped because of a TTL. Hidden nodes are unknown
  * @param replaced copied keys with U+FFFD in path or value, which the v2 API sends in place of bytes that are not UTF-8
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record LiveReport(
         long index, long keys, long stored, long deleted, List<Omitted> omitted, List<String> replaced) {
     /** Copies the lists. */

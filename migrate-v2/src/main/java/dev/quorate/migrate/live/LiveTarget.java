@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Once there is a position, the copy regards each key that the target lists as its own. A target that has other
  * writers must throw an exception instead of listing, overwriting or deleting one of their keys.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface LiveTarget {
     /**
      * Key to store.

@@ -8,5 +8,5 @@ import org.apiguardian.api.API;
  *
  * @param nodeId member id, unsigned; 0 if the step was rejected and has no effect
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record ConfChangeSingle(ConfChange.Type type, long nodeId) {}

@@ -19,7 +19,7 @@ import org.apiguardian.api.API;
  * @param learnersNext voters of the old configuration that become learners in the new one
  * @param autoLeave whether the leader leaves the joint configuration automatically
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record ConfState(
         List<Long> voters, List<Long> learners, List<Long> votersOutgoing, List<Long> learnersNext, boolean autoLeave) {
     /** Configuration without members. */

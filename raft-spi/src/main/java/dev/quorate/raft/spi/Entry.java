@@ -11,5 +11,5 @@ import org.apiguardian.api.API;
  * @param index position in the log, starting at 1
  * @param data the command, opaque to Raft; empty in the first entry of a new leader
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record Entry(long term, long index, EntryType type, Bytes data) {}

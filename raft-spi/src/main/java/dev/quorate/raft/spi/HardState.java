@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * @param vote member that it voted for in this term, 0 for none
  * @param commit last entry known to be committed; may be lower than the actual commit index
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record HardState(long term, long vote, long commit) {
     /** State of a new member. */
     public static final HardState EMPTY = new HardState(0, 0, 0);

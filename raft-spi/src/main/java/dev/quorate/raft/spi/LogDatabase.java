@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The database that holds the log of a store, in place of Raft. The module {@code quorate-log-postgres} creates one;
  * applications do not implement this interface. Its {@code toString} contains no password.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface LogDatabase {
     /** Returns a new client, which has not contacted the database yet. The caller closes it. */
     @API(status = API.Status.INTERNAL)

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param vote vote of the sender
  * @param responses messages to deliver when this one was processed; local messages only
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 // More than seven components: fields of raftpb.Message
 public record Message(
         MessageType type,

@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  *
  * <p>Messages marked as local are never sent over the network. Source: etcd-io/raft v3.7.0, {@code doc.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public enum MessageType {
     /** Local: starts an election. */
     HUP("MsgHup"),

@@ -5,7 +5,7 @@ import java.util.List;
 import org.apiguardian.api.API;
 
 /** Peer transport of a single-member cluster. Drops all messages. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class NoPeers implements PeerTransport {
     /** Creates an instance. */
     public NoPeers() {}

@@ -5,7 +5,7 @@ import java.io.Serial;
 import org.apiguardian.api.API;
 
 /** Failure of a call to another member. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class PeerCallException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

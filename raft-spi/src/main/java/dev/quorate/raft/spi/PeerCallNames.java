@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
  *
  * <p>Source: etcd v3.7.1, {@code server/etcdserver/api/etcdhttp/peer.go}, {@code server/lease/leasehttp/http.go}.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class PeerCallNames {
     /** Member list. No request; the response is JSON. */
     public static final String MEMBERS = "members";

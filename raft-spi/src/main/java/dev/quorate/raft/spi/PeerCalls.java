@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
  * <p>Names and encoding are up to the caller. The HTTP transport uses etcd's own requests for the names in
  * {@link PeerCallNames}, so that members of etcd understand them.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface PeerCalls {
     /** Serves the calls with one name. */
     @FunctionalInterface

@@ -14,7 +14,7 @@ import org.apiguardian.api.API;
  * @param version version of this server, such as {@code 3.7.1}
  * @param minClusterVersion oldest cluster version that this server supports, such as {@code 3.0.0}
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record PeerIdentity(
         long memberId, long clusterId, List<String> advertisedUrls, String version, String minClusterVersion) {
     /** Copies the list. */

@@ -4,7 +4,7 @@ package dev.quorate.raft.spi;
 import org.apiguardian.api.API;
 
 /** Receives events of a peer transport for metrics. Methods are called on any thread and must not block. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface PeerObserver {
     /** Ignores all events. */
     PeerObserver NONE = new PeerObserver() {};

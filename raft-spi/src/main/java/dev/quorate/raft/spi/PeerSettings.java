@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param requestBytesMax largest client request in bytes; a request becomes one log entry
  * @param sockets options of the connections
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record PeerSettings(
         PeerIdentity identity,
         List<String> listenUrls,

@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * @param writeTimeoutNanos time without progress after which a write closes its connection
  * @param localAddress IP source address of outgoing connections; empty to let the system choose
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record PeerSockets(boolean reusePort, long readTimeoutNanos, long writeTimeoutNanos, String localAddress) {
     /** Defaults of etcd. */
     public static final PeerSockets DEFAULTS =

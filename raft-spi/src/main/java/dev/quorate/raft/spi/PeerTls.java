@@ -24,7 +24,7 @@ import org.apiguardian.api.API;
  * @param cipherSuites enabled cipher suites in the order of preference, as the JDK names them; those that the JDK does
  *     not support are ignored
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record PeerTls(
         Supplier<SSLContext> server,
         Supplier<SSLContext> client,

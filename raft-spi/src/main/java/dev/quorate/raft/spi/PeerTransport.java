@@ -27,7 +27,7 @@ import org.apiguardian.api.API;
  * transport.sendSnapshot(message, state); // later: receiver.snapshotSent(2, true)
  * }</pre>
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface PeerTransport extends AutoCloseable {
     /**
      * Receives messages and notifications. Implemented by the Raft node. Methods are called on any thread, must return

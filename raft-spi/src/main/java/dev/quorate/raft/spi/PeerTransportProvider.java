@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates peer transports of one kind. Located by {@link java.util.ServiceLoader} and selected by name. Thread-safe.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface PeerTransportProvider {
     /**
      * A peer transport.

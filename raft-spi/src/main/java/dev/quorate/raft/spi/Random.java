@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  * <p>Implemented by the server, and with a fixed seed by tests. Called by the Raft mailbox, by one thread at a time.
  * Must not block.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 @FunctionalInterface
 public interface Random {
     /**

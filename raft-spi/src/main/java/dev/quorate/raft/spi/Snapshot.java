@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * @param mark last entry that the snapshot includes
  * @param data small amount of data of the server; opaque to Raft
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record Snapshot(SnapshotMark mark, Bytes data) {
     /** No snapshot. */
     public static final Snapshot NONE = new Snapshot(SnapshotMark.NONE, Bytes.EMPTY);

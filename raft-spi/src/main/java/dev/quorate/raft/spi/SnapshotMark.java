@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  * @param index index of the entry, 0 for none
  * @param confState configuration at this entry
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public record SnapshotMark(long index, long term, ConfState confState) {
     /** Start of the log. */
     public static final SnapshotMark NONE = new SnapshotMark(0, 0, ConfState.EMPTY);

@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * order, once per entry while the process runs. The first entry is the one after {@link #appliedIndex}, or after the
  * snapshot that was installed.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public interface StateMachine {
     /**
      * Applies committed entries. Their effect is visible to reads when the method returns.

@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown when a member cannot start. The message is for the operator. The stored data is unchanged. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class BootException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

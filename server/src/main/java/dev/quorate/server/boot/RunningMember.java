@@ -48,7 +48,7 @@ import org.slf4j.Logger;
  *
  * <p>Thread-safe.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class RunningMember implements AutoCloseable {
     private static final Logger LOG = Logs.of(RunningMember.class);
 

@@ -16,7 +16,7 @@ import java.security.SecureRandom;
 import org.apiguardian.api.API;
 
 /** Saves the snapshot of a store that {@code quoratectl} cannot reach. Thread-safe. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class Snapshots {
     private Snapshots() {}
 

@@ -7,7 +7,7 @@ import java.util.function.DoubleSupplier;
 import org.apiguardian.api.API;
 
 /** Metrics in the text format of Prometheus, with exactly the names of their registration. Thread-safe. */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class PrometheusMetrics implements Metrics {
     private final MetricRegistry registry;
     private final Metrics receiver;

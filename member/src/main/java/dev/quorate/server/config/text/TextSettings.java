@@ -23,7 +23,7 @@ import org.apiguardian.api.API;
  *
  * <p>Settings of the server process, such as those of its log, do not apply to a member. Immutable.
  */
-@API(status = API.Status.EXPERIMENTAL)
+@API(status = API.Status.STABLE)
 public final class TextSettings {
     private final Map<String, String> values;
     private final List<String> warnings;
