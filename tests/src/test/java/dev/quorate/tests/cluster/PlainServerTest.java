@@ -7,12 +7,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.Quorate;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.platform.Metrics;
+import dev.quorate.raft.spi.PeerCallException;
+import dev.quorate.raft.spi.PeerCallException.Reason;
+import dev.quorate.raft.spi.PeerTransportProvider;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.text.TextSettings;
+import dev.quorate.server.runtime.StartWaits;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
@@ -26,6 +35,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -41,6 +52,7 @@ class PlainServerTest {
     private final Map<String, String> urls = new TreeMap<>(Map.of("a", url(), "b", url(), "c", url()));
     private final Map<String, String> flags = new HashMap<>();
     private final List<RunningMember> launched = new CopyOnWriteArrayList<>();
+    private Adapters adapters = Adapters.INSTALLED;
 
     @TempDir
     Path work;
@@ -75,6 +87,19 @@ class PlainServerTest {
     }
 
     @Test
+    void aNewServerYieldsToAPlainStoreThatStillRunsWithTheDefaultName() {
+        String url = url();
+        urls.put("default", url);
+        flags.put("initial-cluster", "default=" + url);
+        launch("default").awaitReady();
+        flags.clear();
+
+        assertThatThrownBy(() -> launch("b"))
+                .isInstanceOf(BootException.class)
+                .hasMessageContaining("second store beside default at " + url);
+    }
+
+    @Test
     void aPlainStoreYieldsToARunningClusterAndStillStartsApart() throws Exception {
         runAlone("a");
         startBesideEachOther("b", "c");
@@ -97,6 +122,37 @@ class PlainServerTest {
             hung.setSoTimeout(6_000); // an embedded member asks again after five seconds
             assertThatThrownBy(() -> hung.accept().close()).isInstanceOf(SocketTimeoutException.class);
         }
+    }
+
+    /** Vert.x logs a warning if a call begins on the thread of another one. */
+    @Test
+    void asksEtcdForItsMembersOutsideTheThreadOfTheRejectedCall() {
+        runAlone("a");
+        Executor transportThread = CompletableFuture.delayedExecutor(
+                200, TimeUnit.MILLISECONDS, task -> new Thread(task, "transport").start());
+        List<String> threads = new CopyOnWriteArrayList<>();
+        PeerTransportProvider real = Adapters.INSTALLED
+                .all(PeerTransportProvider.class)
+                .filter(provider -> provider.name().equals("http"))
+                .findFirst()
+                .orElseThrow();
+        InvocationHandler rejecting = (proxy, method, arguments) -> {
+            if (!method.getName().equals("ask")) {
+                return method.invoke(real, arguments);
+            }
+            threads.add(Thread.currentThread().getName());
+            CompletableFuture<Void> answer = new CompletableFuture<>();
+            transportThread.execute(
+                    () -> answer.completeExceptionally(new PeerCallException(Reason.NOT_HANDLED, "not found")));
+            return answer;
+        };
+        Class<PeerTransportProvider> type = PeerTransportProvider.class;
+        adapters = adapters.with(
+                type, type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, rejecting)));
+
+        launch("a").awaitReady();
+
+        assertThat(threads).hasSizeGreaterThan(2).doesNotContain("transport");
     }
 
     @Test
@@ -171,7 +227,8 @@ class PlainServerTest {
                 "election-timeout",
                 "500"));
         all.putAll(flags);
-        RunningMember member = RunningMember.launch(TextSettings.of(all).applyTo(MemberConfig.DEFAULTS));
+        LaunchSettings settings = LaunchSettings.of(TextSettings.of(all).applyTo(MemberConfig.DEFAULTS));
+        RunningMember member = RunningMember.launch(settings, Metrics.NONE, adapters, new StartWaits());
         launched.add(member);
         return member;
     }

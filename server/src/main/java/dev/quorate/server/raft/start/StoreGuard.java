@@ -239,14 +239,17 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
         CompletableFuture<StoreClaim> claim = CompletableFuture.completedFuture(own.encode())
                 .thenCompose(request -> call(url, CALL, request))
                 .thenApply(answer -> StoreClaim.decode(answer.body()))
-                .exceptionallyCompose(failure -> isRejection(failure)
-                        ? call(url, PeerCallNames.MEMBERS, Bytes.EMPTY)
-                                .thenApply(list ->
-                                        StoreClaim.of(url, list.clusterId(), MemberRecords.decodeList(list.body())))
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyComposeAsync(
+                        failure -> isRejection(failure) ? askForMembers(url) : CompletableFuture.failedFuture(failure),
+                        task -> later(0, task)); // a call must not begin on the thread of another one
         // A transport may grant the timeout to the connection and to each call.
         var unused = (settings.embedded() ? claim : claim.orTimeout(TIMEOUT_NANOS, TimeUnit.NANOSECONDS))
                 .whenComplete((answer, failure) -> later(0, () -> finish(url, round, began, answer, failure)));
+    }
+
+    private CompletableFuture<StoreClaim> askForMembers(String url) {
+        return call(url, PeerCallNames.MEMBERS, Bytes.EMPTY)
+                .thenApply(list -> StoreClaim.of(url, list.clusterId(), MemberRecords.decodeList(list.body())));
     }
 
     private boolean isConnected(String url) {
