@@ -201,11 +201,14 @@ final class Tour implements AutoCloseable {
         }
         try {
             server = serve(member);
-        } catch (IOException e) { // an etcd that has started after the commit leaves a second store
-            if (!String.valueOf(e).contains("storage convert")) {
+        } catch (IOException e) { // each rejection names its remedy
+            if (String.valueOf(e).contains("first start once without the setting storage")) { // etcd has run last
+                stop(serve(member(quorated, site)));
+            } else if (String.valueOf(e).contains("storage convert")) { // etcd has started after the commit
+                run(convert);
+            } else {
                 throw e;
             }
-            run(convert);
             server = serve(member);
         }
     }
