@@ -51,7 +51,7 @@ public final class Autopilot implements MemberFeature {
     private final Copies copies;
     private final Parts parts;
     private final RepairSteps repair;
-    private final Startup startup;
+    private final ClusterSearch search;
     private volatile @Nullable MemberAutopilot running;
 
     /** The disk, network, time and reporting that the autopilot uses. The caller must poll the problem list. */
@@ -110,7 +110,7 @@ public final class Autopilot implements MemberFeature {
         copies = new Copies(self, steps, notices, ports.store());
         parts = new Parts(self, steps, copies, new SeedCalls(self, ports, notices), notices, ports);
         repair = new RepairSteps(self, steps, ports, files);
-        startup = new Startup(parts, repair, files);
+        search = new ClusterSearch(parts, repair, files);
     }
 
     /**
@@ -120,13 +120,13 @@ public final class Autopilot implements MemberFeature {
      * @throws AutopilotException if the instance must not go on
      */
     public @Nullable CompletableFuture<?> advance() {
-        return startup.advance();
+        return search.advance();
     }
 
     /** Closes the peer port that {@link #advance} may have left open. */
     @Override
     public void close() {
-        startup.close();
+        search.close();
     }
 
     /** Returns the stored record of this instance; null if its data was written without the autopilot. */

@@ -6,7 +6,7 @@
  * divided in four:
  *
  * <ul>
- *   <li>{@code Startup} gathers facts before Raft starts, and {@code MemberAutopilot} while it runs.
+ *   <li>{@code ClusterSearch} gathers facts before Raft starts, and {@code MemberAutopilot} while it runs.
  *   <li>The package {@code decision} turns facts into decisions. It has no effects.
  *   <li>{@code Steps} carries the decisions out. No other class gives up an id, or moves or deletes a copy of the data.
  *   <li>{@code Sentences} turns the reasons into text. No code reads that text.

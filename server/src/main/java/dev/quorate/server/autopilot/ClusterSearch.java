@@ -37,15 +37,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the phase before Raft starts, in which an instance bootstraps a cluster, asks to join one, or is recovered.
+ * Finds the cluster of an instance before Raft starts: the instance bootstraps one, asks to join one, or is recovered.
  *
- * <p>It works in rounds: ask the seeds, decide, and let {@link Steps} carry the decision out. The process may end at
- * any point, and the next start goes on from the record.
+ * <p>It works in rounds: ask the seeds, decide, and let {@link Steps} carry the decision out. The {@link Phase} is the
+ * position within the rounds, and the {@link Goal} selects the decision. Neither is stored. The process may end at any
+ * point, and the next one continues from the instance's record, whose {@link Stage} says how far it has come: empty,
+ * founding, member or rejoining.
+ *
+ * <p>To <em>found</em> a cluster is to bootstrap it, and the <em>founders</em> are its initial members. An
+ * {@link Obstacle} is the reason that one instance gives another for not bootstrapping or joining yet.
  *
  * <p>Only the starting thread runs the rounds. Other threads answer calls: they read volatile values, and share the
  * monitor with {@link #decide}, so that no call is answered between a decision and its record.
  */
-final class Startup implements AutoCloseable {
+final class ClusterSearch implements AutoCloseable {
     /**
      * Exceeds the longest time between two calls of another instance. A call that was lost takes two election timeouts
      * to fail, and the next one begins at the first tick after a third.
@@ -55,7 +60,17 @@ final class Startup implements AutoCloseable {
     /** For this long after its last call, an instance with data prevents a bootstrap. */
     private static final int CALLER_ELECTIONS = 10;
 
-    /** What {@link #advance} does next. */
+    /** What a round decides on. */
+    private enum Goal {
+        /** A store that ran alone becomes part of a cluster. See {@link Growth}. */
+        GROW,
+        /** The instance bootstraps or joins a cluster. */
+        JOIN,
+        /** A recovery was requested, and has neither run nor been rejected. See {@link PendingRecovery}. */
+        RECOVER
+    }
+
+    /** What {@link #advance} does next. The rounds alternate between {@code ASKED} and {@code PAUSED}. */
     private enum Phase {
         /** Repairs the data, and looks for a request to recover. */
         BEGIN,
@@ -101,13 +116,13 @@ final class Startup implements AutoCloseable {
     private @Nullable PeerTransport port;
     private JoinDecision.Memory memory = JoinDecision.Memory.NONE;
     private long listenMillis; // when the peer port was opened, or the pending recovery began
-    private boolean toldFounderEmpty; // during this round; guarded by this
+    private boolean toldFounderEmpty; // an empty first seed has called during this round; guarded by this
     private boolean hasUnlistedVoter; // remembered, so that the log is not read in each round
     private @Nullable Growth growth;
     private volatile @Nullable PendingRecovery recovery;
     private volatile LogEnd logEnd = LogEnd.UNREAD;
 
-    Startup(Autopilot.Parts parts, RepairSteps repair, Autopilot.SnapshotFiles files) {
+    ClusterSearch(Autopilot.Parts parts, RepairSteps repair, Autopilot.SnapshotFiles files) {
         this.parts = parts;
         self = parts.self();
         steps = parts.steps();
@@ -198,13 +213,13 @@ final class Startup implements AutoCloseable {
         files.read(survey.areAllEmpty(self.now()));
         decide(survey);
         if (self.isGrowing()) {
-            return after(self.electionMillis() / 3, Phase.PAUSED);
+            return pauseUntilNextRound();
         } else if (recovery == null && isWaiting()) {
             ports.store().requests().pending().map(PendingRecovery::triggerOf).ifPresent(this::beginRecovery);
         }
         if (isWaiting()) {
             reportWait(survey);
-            return after(self.electionMillis() / 3, Phase.PAUSED);
+            return pauseUntilNextRound();
         }
         notices.endWait();
         close();
@@ -218,6 +233,10 @@ final class Startup implements AutoCloseable {
         }
         copies.check(false); // the data may have been set aside or recovered
         return null;
+    }
+
+    private CompletableFuture<?> pauseUntilNextRound() {
+        return after(self.electionMillis() / 3, Phase.PAUSED);
     }
 
     private CompletableFuture<?> after(long millis, Phase next) {
@@ -238,15 +257,22 @@ final class Startup implements AutoCloseable {
 
     // ---------------------------------------------------------------- decisions
 
-    private synchronized void decide(Survey survey) {
-        PendingRecovery pending = recovery;
+    private Goal goal() {
         if (growth != null && self.isGrowing()) {
-            growth.decide(survey, calls.callers(CALLER_ELECTIONS), hasListened());
-            return;
-        } else if (pending == null) {
-            decideJoin(survey);
-            return;
+            return Goal.GROW;
         }
+        return recovery == null ? Goal.JOIN : Goal.RECOVER;
+    }
+
+    private synchronized void decide(Survey survey) {
+        switch (goal()) {
+            case GROW -> Objects.requireNonNull(growth).decide(survey, calls.callers(CALLER_ELECTIONS), hasListened());
+            case JOIN -> decideJoin(survey);
+            case RECOVER -> decideRecovery(Objects.requireNonNull(recovery), survey);
+        }
+    }
+
+    private void decideRecovery(PendingRecovery pending, Survey survey) {
         long clusterId = self.now().clusterId();
         if (pending.decide(survey, hasListened())) {
             recovery = null;
