@@ -98,7 +98,7 @@ final class ClientConnections {
         this.share = share;
     }
 
-    /** Creates an empty set with limits that suit the process. */
+    /** Creates an empty set. Clients get up to three quarters of the file descriptors, and silent ones a quarter. */
     static ClientConnections ofProcess(MemoryShare share) {
         long quarter = Math.max(1, descriptorsMax() / 4);
         long socketsMax = Math.max(quarter, 3 * quarter - OWN_DESCRIPTORS);
@@ -124,7 +124,7 @@ final class ClientConnections {
 
     /** Takes the descriptor and the memory of a connection unless it has them, and returns whether there is room. */
     boolean reserve(Channel connection) {
-        if (!connection.hasAttr(RESERVED) && findDescriptor() && findMemory()) {
+        if (!connection.hasAttr(RESERVED) && makeRoomForSocket() && takeMemory()) {
             connection.attr(RESERVED).set(true);
             sockets.incrementAndGet();
             connection.closeFuture().addListener(closed -> sockets.decrementAndGet());
@@ -134,16 +134,21 @@ final class ClientConnections {
 
     synchronized List<Problem> problems() {
         List<Problem> found = new ArrayList<>();
-        if (lacksDescriptors && sockets.get() >= socketsMax / 4 * 3) {
+        if (lacksDescriptors && sockets.get() >= lowWatermark(socketsMax)) {
             found.add(ProblemCode.CONNECTIONS_DESCRIPTORS.of("clients have used up their " + socketsMax
                     + " file descriptors, so idle connections are closed and new ones wait"));
         }
-        if (lacksMemory && share.usedBytes() >= share.limitBytes() / 4 * 3) {
+        if (lacksMemory && share.usedBytes() >= lowWatermark(share.limitBytes())) {
             found.add(ProblemCode.CONNECTIONS_MEMORY.of(
                     all.size() + " connections use up their memory, so new ones wait"));
         }
         found.replaceAll(one -> one.withDetails(busiestHost()));
         return found;
+    }
+
+    /** A shortage is over only when usage falls below three quarters of the limit, so that warnings do not flap. */
+    private static long lowWatermark(long limit) {
+        return limit / 4 * 3;
     }
 
     private String busiestHost() {
@@ -156,15 +161,15 @@ final class ClientConnections {
                 .orElse("");
     }
 
-    /** Takes the memory of a connection, and returns whether there is room. */
-    private synchronized boolean findMemory() {
-        boolean taken = take(2 * CONNECTION_BYTES, share.limitBytes());
+    /** Takes the memory of a connection, and returns whether it has. Closes idle connections if that is needed. */
+    private synchronized boolean takeMemory() {
+        boolean taken = takeOrDisplace(2 * CONNECTION_BYTES, share.limitBytes());
         if (!lacksMemory && !taken) {
             lacksMemory = true;
             LOG.atWarn()
                     .addKeyValue("connections", all.size())
                     .log("the memory for connections is used up and none is idle, so new ones wait; raise the heap");
-        } else if (lacksMemory && share.usedBytes() < share.limitBytes() / 4 * 3) {
+        } else if (lacksMemory && share.usedBytes() < lowWatermark(share.limitBytes())) {
             lacksMemory = false;
             LOG.atInfo().addKeyValue("connections", all.size()).log("there is memory for connections again");
         }
@@ -172,7 +177,7 @@ final class ClientConnections {
     }
 
     /** Returns whether a further socket may stay open. Closes an idle connection if that is needed. */
-    private synchronized boolean findDescriptor() {
+    private synchronized boolean makeRoomForSocket() {
         int open = sockets.get();
         if (!lacksDescriptors && open >= socketsMax) {
             lacksDescriptors = true;
@@ -181,7 +186,7 @@ final class ClientConnections {
                     .log("clients use all file descriptors that they may have, so idle connections are closed and"
                             + " new ones wait; look for a client that leaks connections, or raise the limit of open"
                             + " files (ulimit -n, LimitNOFILE)");
-        } else if (lacksDescriptors && open < socketsMax / 4 * 3) {
+        } else if (lacksDescriptors && open < lowWatermark(socketsMax)) {
             lacksDescriptors = false;
             LOG.atInfo().addKeyValue("connections", open).log("clients have file descriptors again");
         }
@@ -215,7 +220,7 @@ final class ClientConnections {
     }
 
     /** Takes bytes, and closes idle connections if that makes room for them. */
-    private boolean take(int bytes, long ceilingBytes) {
+    private boolean takeOrDisplace(int bytes, long ceilingBytes) {
         boolean taken = share.tryTake(bytes, ceilingBytes);
         while (!taken && displaceIdle()) {
             taken = share.tryTake(bytes);
@@ -349,9 +354,9 @@ final class ClientConnections {
          * @param hasMany whether the connection has so many calls that it must leave room for others
          */
         boolean takeForStream(int bytes, boolean hasMany) {
-            return hasMany
-                    ? share.tryTake(bytes, share.limitBytes() / 8 * 7)
-                    : take(bytes, share.limitBytes() / 32 * 31);
+            long busyCeilingBytes = share.limitBytes() / 8 * 7; // the rest is for connections with few calls
+            long ceilingBytes = share.limitBytes() / 32 * 31; // the rest is for new connections
+            return hasMany ? share.tryTake(bytes, busyCeilingBytes) : takeOrDisplace(bytes, ceilingBytes);
         }
 
         void releaseForStream(int bytes) {

@@ -8,14 +8,18 @@ import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http2.Http2Exception;
 
-/** What a call or a page needs of its HTTP/2 connection. Confined to the event loop of the connection. */
+/**
+ * An HTTP/2 connection as its streams see it. A stream carries a gRPC call or a plain HTTP request
+ * ({@link PageStream}). Confined to the event loop of the connection.
+ */
 interface StreamOwner {
     /**
-     * Data that a client may send on a stream before its message has room. Fixed, because an adaptive window costs a
-     * ping per request on connections with little traffic.
+     * Data that a client may send on a stream before memory is reserved for its message. Fixed, because an adaptive
+     * window costs a ping per request on connections with little traffic.
      */
     int STREAM_WINDOW_BYTES = 65_535;
 
+    /** Rejects a request for which the memory budget has no capacity. */
     Status NO_ROOM = Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests");
 
     RequestMemory memory();
@@ -28,6 +32,7 @@ interface StreamOwner {
 
     ResponseFrames responses();
 
+    /** Returns whether the connection has so many open streams that it must leave memory for other connections. */
     boolean hasManyStreams();
 
     /** Runs a step on the event loop, outside of a read. May be called on any thread. */
