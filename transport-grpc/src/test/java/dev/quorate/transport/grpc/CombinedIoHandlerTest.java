@@ -34,7 +34,7 @@ class CombinedIoHandlerTest {
     }
 
     @Test
-    void servesLocalChannelsAndSocketsOnOneLoop() {
+    void servesALocalChannelOnAnEventLoopForSockets() {
         EventLoopGroup branch = new MultiThreadIoEventLoopGroup(1, LocalIoHandler.newFactory());
         EventLoopGroup port = new MultiThreadIoEventLoopGroup(1, CombinedIoHandler.beside(NioIoHandler.newFactory()));
         LocalAddress address = new LocalAddress("local-too-test");
