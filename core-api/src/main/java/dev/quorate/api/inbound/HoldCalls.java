@@ -9,8 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 
 /**
- * Calls that only combine those of {@link Kv} and {@link Leases}, to save round trips. The lease service of a remote
- * cluster implements this too. A wrapper of that service hides it, and so receives the separate calls. Thread-safe.
+ * Calls that save round trips for a client's locks and elections. The client owns a lock or a leadership (a
+ * {@code Hold}) through a key with a lease. Each call only combines calls of {@link Kv} and {@link Leases}.
+ *
+ * <p>The lease service of a remote cluster implements this interface too. A wrapper of that service does not, and so
+ * receives the separate calls. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public interface HoldCalls {
@@ -23,12 +26,13 @@ public interface HoldCalls {
     }
 
     /**
-     * Reads a key from the member's own store, and revokes the lease if the key has the create revision.
+     * Releases a lock: reads its key from the member's own store, and revokes the lease if the key still has the given
+     * create revision.
      *
      * @return the read, without the value. Fails as the read or the revocation does
      */
     CompletableFuture<RangeResponse> release(ReleaseRequest request);
 
-    /** Grants leases concurrently. Fails only if all grants do, with the error of the first. */
+    /** Grants leases for future locks concurrently. Fails only if all grants do, with the error of the first. */
     CompletableFuture<GrantsResponse> grants(GrantsRequest request);
 }

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** Describes a failure for a log or an error message. */
+/**
+ * Describes a failure for a log or an error message. The {@code is} methods classify failures here too, because some
+ * kinds differ only in their text.
+ */
 @API(status = API.Status.INTERNAL)
 public final class FailureText {
     /** Causes can form a cycle. */
@@ -50,18 +53,14 @@ public final class FailureText {
                 .limit(CAUSES_MAX)
                 .toList();
         Throwable root = chain.get(chain.size() - 1);
-        String text = describe(chain.stream()
-                .filter(link -> link.getMessage() != null)
-                .findFirst()
-                .orElse(root));
-        for (Throwable cause : chain.subList(1, chain.size())) {
-            text = text.replace(cause.toString(), describe(cause));
-        }
+        String text = outermostMessage(chain, root);
         // The message for invalid input or a missing library replaces that of the parser or the class loader.
-        boolean replaced = root instanceof IllegalArgumentException || root instanceof ClassNotFoundException;
-        return replaced || contains(text, root instanceof SocketException ? describe(root) : reasonOf(root))
-                ? text
-                : text + ": " + describe(root);
+        if (root instanceof IllegalArgumentException || root instanceof ClassNotFoundException) {
+            return text;
+        }
+        boolean namesRoot =
+                containsIgnoringCase(text, root instanceof SocketException ? describe(root) : reasonOf(root));
+        return namesRoot ? text : text + ": " + describe(root);
     }
 
     /** Returns the text of {@link #of}, and the remedy if the operating system has refused a member's files. */
@@ -80,7 +79,36 @@ public final class FailureText {
                 .anyMatch(words -> words.matcher(of(failure)).find());
     }
 
-    private static boolean contains(String text, String part) {
+    /** Returns whether a failure only reports that the connection was closed, which is no reason for a warning. */
+    public static boolean isClosedConnection(Throwable failure) {
+        return failure instanceof ClosedChannelException || failure instanceof EOFException;
+    }
+
+    /**
+     * Returns whether the other host has refused a connection, as it does if a process has ended, but not if it hangs.
+     * The words of the message depend on the locale. Netty's connect timeout, which expires before the system's, is a
+     * subclass of {@link ConnectException}.
+     */
+    public static boolean isRefusedConnection(@Nullable Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(cause -> cause.getClass() == ConnectException.class
+                        && !NOT_REFUSED.matcher(reasonOf(cause)).find());
+    }
+
+    /** Describes the outermost failure that has a message. Where it quotes a cause, the cause's class is left out. */
+    private static String outermostMessage(List<Throwable> chain, Throwable root) {
+        String text = describe(chain.stream()
+                .filter(link -> link.getMessage() != null)
+                .findFirst()
+                .orElse(root));
+        for (Throwable cause : chain.subList(1, chain.size())) {
+            text = text.replace(cause.toString(), describe(cause));
+        }
+        return text;
+    }
+
+    private static boolean containsIgnoringCase(String text, String part) {
         return text.toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT));
     }
 
@@ -107,23 +135,6 @@ public final class FailureText {
             return reason;
         }
         return failure instanceof AccessDeniedException ? "permission denied" : wordsFor(failure.getClass());
-    }
-
-    /** Returns whether a failure only reports that the connection was closed, which is no reason for a warning. */
-    public static boolean isClosedConnection(Throwable failure) {
-        return failure instanceof ClosedChannelException || failure instanceof EOFException;
-    }
-
-    /**
-     * Returns whether the other host has refused a connection, as it does if a process has ended, but not if it hangs.
-     * The words of the message depend on the locale. Netty's connect timeout, which expires before the system's, is a
-     * subclass of {@link ConnectException}.
-     */
-    public static boolean isRefusedConnection(@Nullable Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(CAUSES_MAX)
-                .anyMatch(cause -> cause.getClass() == ConnectException.class
-                        && !NOT_REFUSED.matcher(reasonOf(cause)).find());
     }
 
     /** Returns "closed channel" for {@code ClosedChannelException}, and "EOF" for {@code EOFException}. */
