@@ -91,7 +91,7 @@ record CallerDelegate(ServiceSet all, Caller caller) implements Delegate {
 
     @Override
     public <T> CompletableFuture<T> whenCurrent(Supplier<CompletableFuture<T>> call) {
-        return all.copy.whenCurrent(call);
+        return all.localCopy.whenCurrent(call);
     }
 
     @Override

@@ -50,8 +50,10 @@ final class CallerServices implements Services {
     @Override
     public Watches watches() {
         Watches checked = new CallerWatches(all.watches(), access, all.faults());
-        return all.copy.lags() && !access.caller().trusted() // an embedded watch is registered when its call returns
-                ? onAvailable -> new CurrentWatchStream(checked.open(onAvailable), all.copy, access, all.faults())
+        // With the log in a database, this member's store may lack acknowledged writes, so a new watcher waits for it
+        // to catch up. An embedded (trusted) caller does not: its watcher must be registered when its call returns.
+        return all.localCopy.lags() && !access.caller().trusted()
+                ? onAvailable -> new CurrentWatchStream(checked.open(onAvailable), all.localCopy, access, all.faults())
                 : checked;
     }
 
@@ -81,7 +83,7 @@ final class CallerServices implements Services {
 
     @Override
     public Maintenance maintenance() {
-        return new CallerMaintenance(all.alarms(), all.copy, access);
+        return new CallerMaintenance(all.alarms(), all.localCopy, access);
     }
 
     @Override

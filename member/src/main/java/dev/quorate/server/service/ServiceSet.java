@@ -58,7 +58,7 @@ public final class ServiceSet implements Services, Delegate.Source {
     public final SpaceAlarm spaceAlarm;
     private final LeaderTransfers transfers;
     private final WatchHub watches;
-    final LocalCopy copy;
+    final LocalCopy localCopy;
     private final KvService kv;
     private final MaintenanceService maintenance;
     private final LeaseService leases;
@@ -97,21 +97,21 @@ public final class ServiceSet implements Services, Delegate.Source {
         watches = parts.watches();
         keeping = parts.leases();
         delays = new AsyncDelays(environment.timer());
-        copy = new LocalCopy(settings.log().has(LogKind.Trait.DELAYS_COPIES), state.store(), replication, delays);
+        localCopy = new LocalCopy(settings.log().has(LogKind.Trait.DELAYS_COPIES), state.store(), replication, delays);
         versions = new VersionMonitor(membership, replication, environment.faults(), settings);
         transfers = new LeaderTransfers(membership, replication, delays, clock, settings);
         LeaderCalls leader = new LeaderCalls(membership, replication, delays, clock, settings);
         Defragmentations defragmentations =
                 new Defragmentations(settings.config().maintenance().stopServingOnDefragmentation());
-        maintenance =
-                new MaintenanceService(state, replication, transfers, headers, defragmentations, environment, copy);
+        maintenance = new MaintenanceService(
+                state, replication, transfers, headers, defragmentations, environment, localCopy);
         spaceAlarm = new SpaceAlarm(
                 state, replication, settings, delays, clock, maintenance::defragment, maintenance::isDefragmenting);
         KvService.QuotaAlarmer quota = new KvService.QuotaAlarmer(state.quota(), maintenance, spaceAlarm);
         state.store().whenDeferredReadFails(faults::fail);
         state.store().cacheRecords(memory.share(MemoryBudget.Use.CACHES));
-        kv = new KvService(state, replication, headers, quota, settings, all, copy);
-        leases = new LeaseService(state, replication, keeping, quota, headers, all, copy);
+        kv = new KvService(state, replication, headers, quota, settings, all, localCopy);
+        leases = new LeaseService(state, replication, keeping, quota, headers, all, localCopy);
         recipes = Recipes.of(kv, watches, leases, delays::afterMillis, environment.faults());
         MembershipChanges changes = new MembershipChanges(membership, replication, delays, settings);
         promotions =
