@@ -24,6 +24,9 @@ class LosslessUtf8Test {
         });
 
         mutations.checkMutationsOf("a\303\251\357\277\275\360\237\222\200", "\355\240\275\355\262\200\377");
-        assertThat(mutations.checkLargest(1 << 20, "", "\377", "")).isTrue();
+        int length = 1 << 20;
+        String invalidByte = "\377"; // fills the whole input, with nothing before or after it
+        assertThat(mutations.checkLargest(length, /* start= */ "", invalidByte, /* end= */ ""))
+                .isTrue();
     }
 }

@@ -12,7 +12,14 @@ import org.junit.jupiter.api.Test;
 class RequestMemoryTest {
     private static final int MB = 1_000_000;
 
-    private final MemoryShare share = new MemoryShare(8 * MB);
+    /** Large requests may fill 3 MB of it. Medium and unfinished ones have a pool of half its size. */
+    private static final int SHARE_BYTES = 8 * MB;
+
+    private static final int MEDIUM_POOL_BYTES = SHARE_BYTES / 2;
+    private static final int MEDIUM_REQUEST_BYTES = 100_000;
+    private static final int SHORT_REQUEST_BYTES = 2000;
+
+    private final MemoryShare share = new MemoryShare(SHARE_BYTES);
     private final RequestMemory memory = new RequestMemory(share);
 
     private final class Request extends RequestMemory.Reservation {
@@ -49,7 +56,7 @@ class RequestMemoryTest {
         requests.get(0).close();
 
         assertThat(requests).map(request -> request.admitted).containsExactly(true, true, false);
-        assertThat(new Request(false).grow(100_000)).isTrue();
+        assertThat(new Request(false).grow(MEDIUM_REQUEST_BYTES)).isTrue();
     }
 
     @Test
@@ -58,9 +65,10 @@ class RequestMemoryTest {
         Request stalled = waitingFor(2 * MB);
         Request older = waitingFor(2 * MB);
         Request newer = waitingFor(2 * MB);
-        for (int tick = 0; tick < 4; tick++) {
+        int ticksToStall = 4;
+        for (int tick = 0; tick < ticksToStall; tick++) {
             assertThat(stalled.displaced).isFalse();
-            sending.arrived(200_000);
+            sending.arrived(200_000); // enough to count as progress
             memory.tick();
         }
 
@@ -75,32 +83,36 @@ class RequestMemoryTest {
     void displacesTheOldestUnfinishedRequestAndKeepsRoomForShortOnes() {
         assertThat(new Request(false).grow(3 * MB)).isTrue();
         Request oldest = new Request(true);
-        assertThat(oldest.grow(100_000)).isTrue();
-        for (int i = 0; i < 40; i++) {
+        assertThat(oldest.grow(MEDIUM_REQUEST_BYTES)).isTrue();
+        int requestsToDisplace = MEDIUM_POOL_BYTES / MEDIUM_REQUEST_BYTES; // the last one needs the oldest one's bytes
+        for (int i = 0; i < requestsToDisplace; i++) {
             assertThat(oldest.displaced).isFalse();
-            assertThat(new Request(false).grow(100_000)).isTrue();
+            assertThat(new Request(false).grow(MEDIUM_REQUEST_BYTES)).isTrue();
         }
 
         assertThat(oldest.displaced).isTrue();
         assertThat(oldest.grow(1)).isFalse();
-        assertThat(new Request(false).grow(100_000)).isFalse();
-        assertThat(new Request(false).grow(2000)).isTrue();
+        assertThat(new Request(false).grow(MEDIUM_REQUEST_BYTES)).isFalse();
+        assertThat(new Request(false).grow(SHORT_REQUEST_BYTES)).isTrue();
     }
 
     @Test
     void displacesShortUnfinishedRequestsOnlyIfThereAreMany() {
+        int fewShortRequests = 900; // they fill less than half of the pool, so they are spared
+        int mediumRequests = 100; // they overfill the pool, and displace each other
+        int manyShortRequests = 3000; // they overfill the pool on their own
         Request renewal = new Request(true);
         assertThat(renewal.grow(150)).isTrue();
-        for (int i = 0; i < 900; i++) {
-            assertThat(new Request(true).grow(2000)).isTrue();
+        for (int i = 0; i < fewShortRequests; i++) {
+            assertThat(new Request(true).grow(SHORT_REQUEST_BYTES)).isTrue();
         }
-        for (int i = 0; i < 100; i++) {
-            assertThat(new Request(true).grow(100_000)).isTrue();
+        for (int i = 0; i < mediumRequests; i++) {
+            assertThat(new Request(true).grow(MEDIUM_REQUEST_BYTES)).isTrue();
         }
         assertThat(renewal.displaced).isFalse();
 
-        for (int i = 0; i < 3000; i++) {
-            assertThat(new Request(true).grow(2000)).isTrue();
+        for (int i = 0; i < manyShortRequests; i++) {
+            assertThat(new Request(true).grow(SHORT_REQUEST_BYTES)).isTrue();
         }
         assertThat(renewal.displaced).isTrue();
     }

@@ -17,8 +17,19 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests how the proxy shares watchers. The fake member starts at revision 10.
+ *
+ * <p>A <em>feed</em> is a watcher that the proxy opens at the member, and whose events it passes to the watchers of its
+ * clients. {@code member.watches} lists the feeds in the order in which they were opened.
+ *
+ * <p>In a <em>jump</em>, a store with its log in a database skips revisions and raises its term, for example after a
+ * failover of the database. The skipped revisions may have been lost, so the member treats them as compacted.
+ */
 class ClientWatchesTest {
+    /** Far above any term of Raft, which tells the proxy that the store may have skipped revisions. */
     private static final long TERM_OF_A_JUMP = 220_000_000_000L;
+
     private static final WatchCreateRequest REQUEST = WatchCreateRequest.of(KeyRange.prefix(Bytes.utf8("a")));
 
     private final FakeUpstream member = new FakeUpstream();
@@ -273,7 +284,7 @@ class ClientWatchesTest {
         assertThat(progress.header().revision()).isEqualTo(40);
     }
 
-    private List<Long> startsAtTheMember() {
+    private List<Long> startsOfOpenFeeds() {
         return member.open().stream()
                 .map(watch -> watch.request.startRevision())
                 .toList();
@@ -288,7 +299,7 @@ class ClientWatchesTest {
         ClientWatches healthy = watching(REQUEST.from(13));
         ClientWatches lost = watching(REQUEST.from(14));
         watching(REQUEST.from(9005));
-        assertThat(startsAtTheMember()).containsExactly(11L, 14L, 9005L);
+        assertThat(startsOfOpenFeeds()).containsExactly(11L, 14L, 9005L);
 
         member.watches.get(1).compacted(9000);
         member.watches.get(0).put(9001);
@@ -305,17 +316,17 @@ class ClientWatchesTest {
         ClientWatches healthy = watching(REQUEST);
         member.revision = 13;
         ClientWatches lost = watching(REQUEST);
-        assertThat(startsAtTheMember()).containsExactly(11L);
+        assertThat(startsOfOpenFeeds()).containsExactly(11L);
 
-        member.term++;
+        member.term++; // the store jumps from revision 12 to 9000, so revision 13 is lost
         member.watches.get(0).put(9001);
-        assertThat(startsAtTheMember()).containsExactly(11L, 13L, 14L);
+        assertThat(startsOfOpenFeeds()).containsExactly(11L, 13L, 14L);
         member.watches.get(1).put(9001);
         member.watches.get(2).compacted(9000);
         assertThat(next(lost).compactRevision()).isEqualTo(9000);
         assertThat(received(idle)).containsExactly(9001L);
         assertThat(received(healthy)).containsExactly(9001L);
-        assertThat(startsAtTheMember()).containsExactly(11L);
+        assertThat(startsOfOpenFeeds()).containsExactly(11L);
     }
 
     @Test
@@ -325,7 +336,7 @@ class ClientWatchesTest {
         ClientWatches recent = watching(REQUEST);
         member.watches.get(0).compacted(9000);
         assertThat(next(old).compactRevision()).isEqualTo(9000);
-        assertThat(startsAtTheMember()).containsExactly(9001L);
+        assertThat(startsOfOpenFeeds()).containsExactly(9001L);
         member.watches.get(1).put(9001);
         assertThat(received(recent)).containsExactly(9001L);
     }
@@ -336,7 +347,7 @@ class ClientWatchesTest {
         watching(REQUEST.from(15));
         member.term++;
         member.watches.get(0).created(20);
-        assertThat(startsAtTheMember()).containsExactly(11L);
+        assertThat(startsOfOpenFeeds()).containsExactly(11L);
         assertThat(member.reads).hasSize(2);
     }
 }
