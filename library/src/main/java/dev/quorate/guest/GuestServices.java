@@ -40,7 +40,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>After {@link #stop}, each future and stream ends with {@link EtcdError#STOPPED}, whenever it began.
  * </ul>
  *
- * <p>The services are dynamic proxies, so these rules also hold for a method that is added to a port. Thread-safe.
+ * <p>The services are dynamic proxies, so these rules also hold for the future of a method that is added to a port.
+ * Callbacks are recognized by the name of their method, and streams and locks by their name or type, so each new one
+ * needs a case in this class. {@link Health#whenNewProcessIsNeeded} has none, and its listener bypasses the executor.
+ * Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class GuestServices {
