@@ -61,7 +61,9 @@ public record DatabaseRestore(DatabaseFlags flags, boolean skipHashCheck, long b
     public Result run(Path snapshot, DoubleConsumer progress) throws IOException {
         LogDatabase database =
                 flags.addTo(Adapters.INSTALLED).passed(LogDatabase.class).orElseThrow();
-        try (SnapshotFile file = SnapshotRestore.openVerified(snapshot, skipHashCheck)) {
+        try (CheckedSnapshot source = CheckedSnapshot.open(snapshot, skipHashCheck)) {
+            source.awaitHash();
+            SnapshotFile file = source.file();
             if (!file.buckets().contains(Buckets.KEY.name())) {
                 throw new SnapshotException("the file is not a snapshot of a v3 store", null);
             }

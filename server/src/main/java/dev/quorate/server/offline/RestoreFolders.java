@@ -10,8 +10,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +39,7 @@ final class RestoreFolders {
     private final Path aside;
     private final Path walNote;
     private final @Nullable Path wal;
+    private final SortedSet<Path> created = new TreeSet<>(Comparator.reverseOrder()); // children before their parents
 
     RestoreFolders(Path data, @Nullable Path separateWal) {
         this.data = data;
@@ -115,9 +120,11 @@ final class RestoreFolders {
 
     /** Deletes the files of an earlier restore, and returns the locked directory of the new member. */
     DataDir begin() throws IOException {
+        noteMissing(data);
         DurableFiles.createPrivateDirectories(aside);
         Path log = wal;
         if (log != null) {
+            noteMissing(log);
             DurableFiles.write(walNote, absolute(log).toString().getBytes(StandardCharsets.UTF_8));
         }
         DataDir made = DataDir.open(aside, log);
@@ -130,13 +137,21 @@ final class RestoreFolders {
         }
     }
 
+    private void noteMissing(Path folder) {
+        for (Path each = absolute(folder);
+                each != null && Files.notExists(each, LinkOption.NOFOLLOW_LINKS);
+                each = each.getParent()) {
+            created.add(each);
+        }
+    }
+
     /** Makes the new member that of the data directory. It must be durable and closed. */
     void commit() throws IOException {
         DurableFiles.syncDirectory(aside.resolve(MEMBER));
         DurableFiles.replace(aside.resolve(MEMBER), data.resolve(MEMBER));
     }
 
-    /** Deletes the temporary files, and the log of a restore that was not committed. */
+    /** Deletes the temporary files, and the log and new directories of a restore that was not committed. */
     void end() {
         Path log = wal;
         try {
@@ -144,6 +159,11 @@ final class RestoreFolders {
                 deleteLog(log);
             }
             DurableFiles.deleteTree(aside); // last, because the next restore needs the note if the log stays
+            for (Path folder : created) {
+                if (Files.isDirectory(folder) && entries(folder).isEmpty()) {
+                    Files.delete(folder);
+                }
+            }
         } catch (IOException e) {
             LOG.atWarn().setCause(e).addKeyValue("path", aside).log("failed to delete the files of the restore");
         }

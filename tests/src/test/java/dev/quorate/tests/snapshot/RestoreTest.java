@@ -164,9 +164,7 @@ class RestoreTest {
 
     @Test
     void rejectsWrongHashUnlessCheckIsSkipped() throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        bytes[bytes.length - 1]++;
-        Files.write(file, bytes);
+        damageTheHash();
 
         assertThatThrownBy(() -> SnapshotRestore.of(file, target).run())
                 .isInstanceOf(SnapshotException.class)
@@ -176,6 +174,44 @@ class RestoreTest {
         try (EmbeddedMember member = start("h2")) {
             assertThat(member.maintenance().hashKv(0).join().hash()).isEqualTo(saved.hash());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bbolt", "h2", "rocksdb"})
+    void leavesNothingBehindAfterAWrongHash(String storage) throws IOException {
+        damageTheHash();
+        Path existing = Files.createDirectory(work.resolve("existing"));
+
+        for (Path data : List.of(existing, existing.resolve("new/data"))) {
+            assertThatThrownBy(() -> SnapshotRestore.of(file, data)
+                            .walDir(work.resolve("logs/wal"))
+                            .storage(storage)
+                            .run())
+                    .isInstanceOf(SnapshotException.class)
+                    .hasMessageContaining("expected sha256 [");
+            assertThat(existing).isEmptyDirectory();
+            assertThat(work.resolve("logs")).doesNotExist();
+        }
+    }
+
+    @Test
+    void reportsAWrongHashInsteadOfAFailedConversion() throws IOException {
+        damageTheHash();
+
+        assertThatThrownBy(() -> SnapshotRestore.of(file, target)
+                        .progress(bytes -> {
+                            throw new IllegalStateException("the conversion has failed");
+                        })
+                        .run())
+                .isInstanceOf(SnapshotException.class)
+                .hasMessageContaining("expected sha256 [");
+        assertThat(target).doesNotExist();
+    }
+
+    private void damageTheHash() throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length - 1]++;
+        Files.write(file, bytes);
     }
 
     @Test
