@@ -45,6 +45,7 @@ LOADS: dict[str, tuple[int, str, Figure]] = {
 }
 BENCH = TOP / "dev/measure/bench/target"
 ANSWER_LIMIT = 300  # seconds
+WARM_LOCKS = 20_000  # before the warm rows; a server's JVM optimizes a method after 16,384 calls
 Results = dict[tuple[str, str, str], dict[str, list[float]]]  # by setup, age and load, and then by system
 
 
@@ -140,6 +141,8 @@ def measure(setup: str, options: argparse.Namespace, programs: dict[str, Side], 
             take_turns(applications, setup, "new", results)
             if options.warm_up and run == options.runs - 1:
                 for application in applications:
+                    for _ in range(WARM_LOCKS // 2000):  # each part must end within ANSWER_LIMIT
+                        application.run("lock", 2000)
                     for load in list(LOADS) * options.warm_up:
                         application.run(load)
                 for _ in range(options.runs):

@@ -45,6 +45,7 @@ KUBERNETES = (
     WRITTEN,
 )
 CLUSTER = "three members, mTLS"
+SUMMED = (CPU, PEAK, WRITTEN)  # over the members
 
 # The description of each row, with the names of the setup in braces, and its figures.
 ROWS: dict[str, tuple[str, tuple[Figure, ...]]] = {
@@ -83,6 +84,7 @@ ROWS: dict[str, tuple[str, tuple[Figure, ...]]] = {
             Figure("save", "time to save", "ms"),
             Figure("save_memory", "memory to save", "MiB"),
             Figure("p99", "p99 latency during a save", "ms", noisy=True),
+            Figure("slowest", "slowest request during a save", "ms", noisy=True),
             Figure("status", "time to print its status", "ms"),
             Figure("status_memory", "memory to print its status", "MiB"),
             Figure("restore", "time to restore", "ms"),
@@ -105,17 +107,17 @@ ROWS: dict[str, tuple[str, tuple[Figure, ...]]] = {
     "compact": ("compacting the large store", (TIME, LONGEST)),
     "idle": ("idle for {idle:g} s after that compaction", (ANONYMOUS, Figure("disk", "size on disk", "MiB"))),
     "expiry": ("expiring {leases:,} leases at once", (TIME,)),
-    "killed": ("restarting the large store after SIGKILL", (TIME,)),
     "stopped": (
         "restarting the large store after SIGTERM",
         (TIME, Figure("exit", "time to exit", "ms", noisy=True)),
     ),
+    "killed": ("restarting the large store after SIGKILL", (TIME,)),
 }
 # Quorate divided by etcd. The target of every other figure is to become no worse.
 TARGETS = {
     "three-put1.throughput": 1.2,
     "three-put1.rss": 2.0,
-    "three-put100.throughput": 2.2,
+    "three-put100.throughput": 2.4,
     "three-put100.cpu": 0.45,
     "three-put100.rss": 2.0,
     "three-put1000.throughput": 2.0,
@@ -133,7 +135,9 @@ TARGETS = {
     "putbig.throughput": 1.2,
     "putbig.written": 1.0,
     "snapshot.save": 1.0,
-    "join.time": 0.8,
+    "snapshot.p99": 1.4,
+    "snapshot.restore": 1.5,
+    "join.time": 1.2,
     "join.p99": 1.0,
 }
 # The figures of docs/performance.md, by row. They must include each area in which etcd is ahead.
@@ -149,19 +153,26 @@ PAGE = {
     "three-first": ("throughput", "p99"),
     "three-second": ("answered",),
     "calm": ("start", "p99", "memory"),
-    "second": ("answered",),
     "putbig": ("throughput", "p99"),
     "range1000": ("throughput",),
     "keepalive100": ("throughput", "p99"),
     "watchmax": ("throughput",),
     "watchfan": ("p99",),
-    "snapshot": ("save", "p99", "restore"),
+    "snapshot": ("save", "p99", "slowest", "restore"),
     "join": ("time", "p99"),
     "load": ("time",),
     "pages": ("time",),
     "compact": ("time",),
     "idle": ("memory", "disk"),
     "expiry": ("time",),
-    "killed": ("time",),
     "stopped": ("exit",),
+    "killed": ("time",),
+}
+# The rows of the README, which all have three members and mTLS.
+HEADLINES = {
+    "three-first.throughput": "Puts from 100 clients, new cluster",
+    "three-put100.throughput": "Puts from 100 clients, after a warm-up",
+    "three-put100.rss": "Peak memory of all three members",
+    "three-kill.pause": "Pause of writes after the leader is killed",
+    "three-second.answered": "Requests that a restarted member answers in its first second",
 }

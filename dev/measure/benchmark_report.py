@@ -7,10 +7,10 @@ import json
 import math
 import re
 import statistics
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 
-from benchmark_figures import CLUSTER, CPU, PAGE, ROWS, TARGETS, WORST_PAUSE, Figure
+from benchmark_figures import CPU, HEADLINES, PAGE, ROWS, SUMMED, TARGETS, WORST_PAUSE, Figure
 from benchmark_rows import PARTS, THREE
 from benchmark_sides import BORINGSSL, PORTABLE, UNKNOWN
 from pair import Figures
@@ -42,6 +42,11 @@ class Line:
         return self.name.partition(".")[0]
 
     @property
+    def label(self) -> str:
+        summed = self.row.startswith(THREE) and self.figure in SUMMED
+        return self.figure.label + (", sum of the members" if summed else "")
+
+    @property
     def ratio(self) -> float:
         """Quorate divided by the other side, as it is printed."""
         return float(f"{self.quorate / self.other:.3g}")
@@ -51,7 +56,7 @@ class Line:
         return self.advantage(self.ratio) < 1
 
     def words(self) -> list[str]:
-        return [f"`{self.row}`: {self.workload}", self.figure.label]
+        return [f"`{self.row}`: {self.workload}", self.label]
 
     def amounts(self) -> list[str]:
         return [amount(value, self.figure.unit) for value in (self.other, self.quorate)]
@@ -131,7 +136,7 @@ def variants(result: Figures) -> str:
     for line in compare(result):
         if any(values := [median(result, line.name, side) for side in (PORTABLE, BORINGSSL)]):
             cells = [f"{amount(one, line.figure.unit)} ({number(one / line.other)})" if one else "" for one in values]
-            rows.append([line.workload, line.figure.label, *cells])
+            rows.append([line.workload, line.label, *cells])
     head = ["Workload", "Metric", f"Java {result['setup'].get('portable_java')}", "With BoringSSL"]
     legend = "The ratio to etcd is in parentheses."
     return f"\n### New members in other setups\n\n{legend}\n\n{table(head, rows)}" if rows else ""
@@ -160,7 +165,7 @@ def sections(lines: list[Line]) -> str:
     text = f"etcd is ahead in {sum(line.behind for line in lines)} of {len(lines)} measurements.\n"
     for title, names in SECTIONS.items():
         rows = [
-            [line.workload, line.figure.label, *line.marked_amounts(), number(line.ratio)]
+            [line.workload, line.label, *line.marked_amounts(), number(line.ratio)]
             for line in lines
             if line.row in names
         ]
@@ -186,26 +191,10 @@ def worse(result: Figures) -> str:
 
 
 def headlines(lines: list[Line]) -> str:
-    """The table of the README. It also has each side's best puts, and the rate in which etcd is furthest ahead."""
-
-    def cells(line: Line) -> list[str]:
-        members = "" if line.row.startswith(THREE) else ", one member"
-        return [line.workload + members, line.figure.label, *line.marked_amounts()]
-
+    """The table of the README."""
     named = {line.name: line for line in lines}
-    new, warm = named["three-first.throughput"], named["three-put100.throughput"]
-    best = replace(
-        warm,
-        workload=f"puts, 100 clients, {CLUSTER}, the better of new and warm",
-        other=max(new.other, warm.other),
-        quorate=max(new.quorate, warm.quorate),
-    )
-    puts = cells(best)
-    puts[2] += " (new)" if new.other > warm.other else " (warm)"
-    puts[3] += " (new)" if new.quorate > warm.quorate else " (warm)"
-    rows = [cells(warm), cells(named["three-put100.rss"]), cells(new), puts, cells(named["three-kill.pause"])]
-    worst = cells(min((line for line in lines if line.figure.unit == "/s"), key=lambda line: line.ratio))
-    return table(["Workload", "Metric", "etcd", "Quorate"], rows if worst in rows else [*rows, worst])
+    rows = [[words, *named[name].marked_amounts()] for name, words in HEADLINES.items()]
+    return table(["Measurement (median)", "etcd", "Quorate"], rows)
 
 
 def growth(results: list[Figures]) -> str:
@@ -245,7 +234,7 @@ def chart(lines: list[Line]) -> str:
         parts.append(text(x(2**power), 38, "middle", f"{2 ** abs(power)}&#215;"))
     for i, line in enumerate(lines):
         top, end = 60 + 20 * i, x(line.advantage(line.ratio))
-        parts.append(text(x(1 / 8) - 10, top + 4, "end", f"{line.workload}: {line.figure.label}"))
+        parts.append(text(x(1 / 8) - 10, top + 4, "end", f"{line.workload}: {line.label}"))
         colour = "#0072b2" if end > x(1) else "#d55e00"
         parts.append(f'<path d="M{x(1)} {top}H{end}" stroke="{colour}" stroke-width="12"/>')
         parts.append(text(870, top + 4, "end", number(line.ratio)))

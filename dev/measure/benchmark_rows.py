@@ -56,13 +56,14 @@ SAME_WRITES = 0.01  # the share by which the revisions of the sides may differ b
 REQUESTS = {"three-put1000": 60_000, "three-put100": 40_000, "three-put1": 4_000, "three-get1000": 60_000}
 TLS_CONNS = 10  # to each member; with 100, the handshakes at the start of a run decide its p99 latency
 # Runs in addition to --pairs. One election is a small sample, and a long run is a large one.
-MORE_RUNS = {"three-start": 1, "three-kill": 3, "three-rolling": -1, "calm": -1}
+MORE_RUNS = {"three-start": 3, "three-kill": 3, "three-rolling": 3, "calm": -1}
 # A median of three resists one outlier. The README's rows need that, and so do lists, which vary with each connection.
 MORE_RUNS |= dict.fromkeys(("three-first", "three-put100", "three-kubernetes", "kubernetes", "kubernetes10"), 1)
 NEW = ("three-start", "three-first", "calm", "second")
 VARIANTS = {PORTABLE: NEW, BORINGSSL: ("three-first",)}  # the only rows of these sides
 WARM = tuple(row for group in GROUPS for row in group)
-LARGE = ("load", "count", "pages", "scattered", "compact", "idle", "expiry", "killed", "stopped")
+# "stopped" precedes "killed", because a member that has just restarted first finishes its checks of the store.
+LARGE = ("load", "count", "pages", "scattered", "compact", "idle", "expiry", "stopped", "killed")
 ROWS = (*NEW, *WARM, "snapshot", "join", *LARGE)
 # Names that select several rows.
 PARTS = {
@@ -292,7 +293,7 @@ class Benchmark:
             words = f"--endpoints={server.endpoints}", "snapshot", "save", server.root / "second.db"
             seconds = lasted[server.side] / 1000
             server.tool("etcdctl", *words, meanwhile=lambda: calm.update(server.load("calm", seconds=seconds)))
-            return {"p99": calm["p99"]}
+            return {"p99": calm["p99"], "slowest": calm["slowest"]}
 
         def status(server: Server) -> Figures:
             took, memory = server.tool("etcdutl", "snapshot", "status", files[server.side])

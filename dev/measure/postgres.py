@@ -50,6 +50,7 @@ LOCK_LOADS: Loads = {
 PARTS = ("servers", "locks", "loading")
 COMMIT_DELAYS = (0, 2)  # milliseconds
 LEASES, LEASE_SECONDS = 10_000, 30
+WARM_LOCKS = 5000  # the JVM compiles the code of a lock during the first 4,000 or so
 
 
 class Postgres:
@@ -123,7 +124,7 @@ class Run:
         for run in sides.values():
             for load, (count, _, _) in loads.items():
                 turns = 1 if load == list(loads)[-1] else self.options.warm_up  # the last load mostly waits
-                run(load, count * turns)
+                run(load, WARM_LOCKS if load == "lock" else count * turns)
         for delay in COMMIT_DELAYS:
             self.database.delay_commits(delay)
             for load, (count, label, figure) in loads.items():

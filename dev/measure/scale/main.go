@@ -144,7 +144,7 @@ func calm() figures {
 			}
 		})
 	}
-	return figures{"p50": quantile(times, 0.5), "p99": quantile(times, 0.99)}
+	return figures{"p50": quantile(times, 0.5), "p99": quantile(times, 0.99), "slowest": slices.Max(times)}
 }
 
 func load() figures {
