@@ -41,13 +41,36 @@ final class RestoreFolders {
     private final @Nullable Path wal;
     private final SortedSet<Path> created = new TreeSet<>(Comparator.reverseOrder()); // children before their parents
 
-    RestoreFolders(Path data, @Nullable Path separateWal) {
-        this.data = data;
+    RestoreFolders(Path dataDir, @Nullable Path walDir) {
+        Path separateWal = walDir == null ? null : withoutParentSteps(walDir);
+        this.data = withoutParentSteps(dataDir);
         this.aside = DataDir.restoredMember(data);
         this.walNote = aside.resolve("wal-dir");
         boolean usual = separateWal == null
                 || absolute(separateWal).equals(absolute(data.resolve(MEMBER).resolve("wal")));
         this.wal = usual ? null : separateWal;
+    }
+
+    /** {@code new/../wal} does not exist until {@code new} does, so the checks would miss the files that it names. */
+    private static Path withoutParentSteps(Path path) {
+        Path parent = path.getParent();
+        Path name = path.getFileName();
+        if (parent == null || name == null) {
+            return path;
+        }
+        Path base = withoutParentSteps(parent);
+        if (!name.toString().equals("..")) {
+            return base.resolve(name);
+        }
+        try {
+            return absolute((Files.exists(base) ? base.toRealPath() : base).resolve(name));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot resolve " + path, e);
+        }
+    }
+
+    Path data() {
+        return data;
     }
 
     private static Path absolute(Path path) {
@@ -179,7 +202,7 @@ final class RestoreFolders {
                 Files.delete(file);
             }
         }
-        if (entries(log).isEmpty()) {
+        if (entries(log).isEmpty() && !Files.isSymbolicLink(log)) {
             Files.delete(log);
         }
     }

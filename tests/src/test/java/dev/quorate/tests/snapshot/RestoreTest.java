@@ -247,6 +247,21 @@ class RestoreTest {
                 .hasMessage("data-dir \"" + target + "\" not empty or could not be read");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"target/..", "missing/more/../..", "missing/./..", "link/../..", "missing/../link/../.."})
+    void findsExistingFilesBehindAParentStep(String detour) throws IOException {
+        Path segment =
+                Files.createFile(Files.createDirectory(work.resolve("used")).resolve("0.wal"));
+        Files.createSymbolicLink(work.resolve("link"), Files.createDirectories(work.resolve("a/b")));
+        Path used = work.resolve(detour).resolve("used");
+
+        assertThatThrownBy(() -> SnapshotRestore.of(file, target).walDir(used).run())
+                .hasMessageMatching("wal-dir .* exists");
+        assertThatThrownBy(() -> SnapshotRestore.of(file, used).run()).hasMessageContaining("not empty");
+        assertThat(segment).exists();
+        assertThat(target).doesNotExist();
+    }
+
     @Test
     void rejectsInconsistentSettings() {
         assertThatThrownBy(() -> SnapshotRestore.of(file, target).name("other").run())
