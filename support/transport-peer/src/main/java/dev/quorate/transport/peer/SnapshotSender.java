@@ -22,7 +22,9 @@ import org.slf4j.Logger;
 @API(status = API.Status.INTERNAL)
 public abstract class SnapshotSender {
     private static final Logger LOG = Logs.of(SnapshotSender.class);
-    private static final int CHUNK_BYTES = 128 << 10;
+
+    /** Each chunk costs a switch of threads. From 512 KiB, it could be a humongous object for G1. */
+    private static final int CHUNK_BYTES = 448 << 10;
 
     private final Message message;
     private final SnapshotState state;

@@ -25,7 +25,10 @@ import org.slf4j.Logger;
 /** Sends a snapshot as the body of a POST request: the message with its length, then the content. */
 final class HttpSnapshotSender extends SnapshotSender {
     private static final Logger LOG = Logs.of(HttpSnapshotSender.class);
-    private static final int CHUNKS_IN_FLIGHT_MAX = 4;
+
+    /** Lets this thread and the event loop each work while the other waits for a CPU. */
+    private static final int CHUNKS_IN_FLIGHT_MAX = 8;
+
     private static final long WRITE_SECONDS_MAX = 60;
 
     /** The receiver checks and syncs the whole snapshot before it responds. */

@@ -9,8 +9,8 @@ import io.vertx.core.http.HttpServerRequest;
 
 /** Body of a snapshot request. The event loop stops reading from the network while there is much unread data. */
 final class SnapshotBody extends SnapshotInputStream {
-    private static final int PAUSE_BYTES = 1 << 20;
-    private static final int RESUME_BYTES = 256 << 10;
+    private static final int PAUSE_BYTES = 4 << 20;
+    private static final int RESUME_BYTES = 2 << 20; // keeps the reader busy until the event loop gets a CPU
 
     private final HttpServerRequest request;
     private final PeerNetwork network;
