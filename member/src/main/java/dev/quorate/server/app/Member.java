@@ -516,7 +516,7 @@ public final class Member {
         ServiceSet set = set();
         Command<?> command =
                 new Command.ClusterMemberAttrSet(settings.memberId(), settings.name(), publication.clientUrls());
-        CompletableFuture<Object> outcome = publication.bySnapshot().thenApply(found -> found);
+        CompletableFuture<Object> outcome = publication.bySnapshot().thenApply(found -> true);
         var unused = propose(command, outcome).exceptionally(outcome::completeExceptionally);
         repeatIfLost(command, outcome);
         return outcome.handle((done, failure) -> {
