@@ -22,9 +22,7 @@ import org.slf4j.Logger;
 @API(status = API.Status.INTERNAL)
 public abstract class SnapshotSender {
     private static final Logger LOG = Logs.of(SnapshotSender.class);
-
-    /** Each chunk costs a switch of threads. From 512 KiB, it could be a humongous object for G1. */
-    private static final int CHUNK_BYTES = 448 << 10;
+    private static final int CHUNK_BYTES = 512 << 10; // each chunk costs a switch of threads
 
     private final Message message;
     private final SnapshotState state;
