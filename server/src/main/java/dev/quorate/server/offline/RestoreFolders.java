@@ -12,10 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +23,7 @@ import org.slf4j.Logger;
  *
  * <pre>
  * DATA/restoring.tmp/member/   the new member while it is written
- * DATA/restoring.tmp/wal-dir   path of a separate log directory; written before that directory is created
+ * WAL/restoring.tmp            path of DATA, in a separate log directory; written before the log
  * </pre>
  *
  * <p>The rename of the member to {@code DATA/member} is the commit point. Until then, no member starts on the
@@ -34,18 +32,17 @@ import org.slf4j.Logger;
 final class RestoreFolders {
     private static final Logger LOG = Logs.of(RestoreFolders.class);
     private static final String MEMBER = "member";
+    private static final String NOTE = "restoring.tmp";
 
     private final Path data;
     private final Path aside;
-    private final Path walNote;
     private final @Nullable Path wal;
-    private final SortedSet<Path> created = new TreeSet<>(Comparator.reverseOrder()); // children before their parents
+    private final List<Path> created = new ArrayList<>(); // each is followed by its new parents
 
     RestoreFolders(Path dataDir, @Nullable Path walDir) {
         Path separateWal = walDir == null ? null : withoutParentSteps(walDir);
         this.data = withoutParentSteps(dataDir);
         this.aside = DataDir.restoredMember(data);
-        this.walNote = aside.resolve("wal-dir");
         boolean usual = separateWal == null
                 || absolute(separateWal).equals(absolute(data.resolve(MEMBER).resolve("wal")));
         this.wal = usual ? null : separateWal;
@@ -59,7 +56,9 @@ final class RestoreFolders {
             return path;
         }
         Path base = withoutParentSteps(parent);
-        if (!name.toString().equals("..")) {
+        if (name.toString().equals(".")) {
+            return base;
+        } else if (!name.toString().equals("..")) {
             return base.resolve(name);
         }
         try {
@@ -123,14 +122,17 @@ final class RestoreFolders {
         }
     }
 
-    /** Returns whether a restore has created a log directory, and no member has used it. */
+    /** Returns whether an unfinished restore of this member has created a log directory, and no member has used it. */
     private boolean isLeftOver(Path log) throws IOException {
         if (!Files.isDirectory(log)) {
             return false;
         }
-        if (!Files.exists(walNote)
-                || !Files.readString(walNote).equals(absolute(log).toString())) {
-            return entries(log).equals(List.of(log.resolve(DataDir.LOG_LOCK))); // earlier releases wrote no note
+        Path note = log.resolve(NOTE);
+        if (!Files.isRegularFile(note)
+                || !Files.readString(note).equals(absolute(data).toString())) {
+            return Files.exists(aside) // the restore has ended before it wrote the note, or while it cleaned up
+                    ? entries(log).stream().allMatch(file -> file.toString().endsWith(".tmp"))
+                    : entries(log).equals(List.of(log.resolve(DataDir.LOG_LOCK)));
         }
         try {
             return Wal.read(log, Long.MAX_VALUE, 0)
@@ -144,17 +146,19 @@ final class RestoreFolders {
     /** Deletes the files of an earlier restore, and returns the locked directory of the new member. */
     DataDir begin() throws IOException {
         noteMissing(data);
-        DurableFiles.createPrivateDirectories(aside);
         Path log = wal;
         if (log != null) {
             noteMissing(log);
-            DurableFiles.write(walNote, absolute(log).toString().getBytes(StandardCharsets.UTF_8));
         }
+        DurableFiles.createPrivateDirectories(aside);
         DataDir made = DataDir.open(aside, log);
         try {
             made.clear();
+            if (log != null) {
+                DurableFiles.write(log.resolve(NOTE), absolute(data).toString().getBytes(StandardCharsets.UTF_8));
+            }
             return made;
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             made.close();
             throw e;
         }
@@ -180,8 +184,10 @@ final class RestoreFolders {
         try {
             if (log != null && !Files.exists(data.resolve(MEMBER))) {
                 deleteLog(log);
+            } else if (log != null) {
+                Files.deleteIfExists(log.resolve(NOTE));
             }
-            DurableFiles.deleteTree(aside); // last, because the next restore needs the note if the log stays
+            DurableFiles.deleteTree(aside);
             for (Path folder : created) {
                 if (Files.isDirectory(folder) && entries(folder).isEmpty()) {
                     Files.delete(folder);
@@ -196,10 +202,11 @@ final class RestoreFolders {
         if (!Files.isDirectory(log)) {
             return;
         }
-        for (Path file : entries(log)) {
-            if (Files.isRegularFile(file)
-                    && (file.toString().endsWith(".wal") || file.toString().endsWith(".tmp"))) {
-                Files.delete(file);
+        for (String suffix : List.of(".wal", ".tmp")) { // the next restore needs the note if the log stays
+            for (Path file : entries(log)) {
+                if (Files.isRegularFile(file) && file.toString().endsWith(suffix)) {
+                    Files.delete(file);
+                }
             }
         }
         if (entries(log).isEmpty() && !Files.isSymbolicLink(log)) {

@@ -318,7 +318,7 @@ class UnusualDataDirTest {
         });
         assertThatThrownBy(() -> restore(data, full).run()).hasRootCauseMessage("No space left on device");
         assertThat(wal).doesNotExist();
-        assertThat(data).isEmptyDirectory();
+        assertThat(data).doesNotExist();
         restore(data, ObservedFiles.quick(wal)).run();
         assertThat(content()).isEqualTo(saved);
     }
@@ -340,7 +340,18 @@ class UnusualDataDirTest {
     void keepsALogThatAMemberHasUsedSinceAnInterruptedRestore() throws IOException {
         Members.save(snapshot, random);
         Members.create(work.resolve("other"), wal, "h2", random);
+        Files.createDirectories(data.resolve("restoring.tmp"));
+        Files.writeString(wal.resolve("restoring.tmp"), data.toString());
+        FileTree before = FileTree.read(wal);
+        assertThatThrownBy(() -> restore(data, wal).run()).hasMessageContaining("exists");
+        assertThat(FileTree.read(wal)).isEqualTo(before);
+    }
+
+    @Test
+    void keepsALogThatAnotherRestoreHasWrittenSinceAnInterruptedOne() throws IOException {
+        Members.save(snapshot, random);
         Files.writeString(Files.createDirectories(data.resolve("restoring.tmp")).resolve("wal-dir"), wal.toString());
+        restore(work.resolve("other"), ObservedFiles.quick(wal)).run();
         FileTree before = FileTree.read(wal);
         assertThatThrownBy(() -> restore(data, wal).run()).hasMessageContaining("exists");
         assertThat(FileTree.read(wal)).isEqualTo(before);

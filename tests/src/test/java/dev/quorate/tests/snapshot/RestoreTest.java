@@ -184,7 +184,7 @@ class RestoreTest {
 
         for (Path data : List.of(existing, existing.resolve("new/data"))) {
             assertThatThrownBy(() -> SnapshotRestore.of(file, data)
-                            .walDir(work.resolve("logs/wal"))
+                            .walDir(work.resolve("logs/wal/."))
                             .storage(storage)
                             .run())
                     .isInstanceOf(SnapshotException.class)
