@@ -10,6 +10,7 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
+import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.Consensus;
@@ -59,6 +60,7 @@ final class TestMember implements AutoCloseable {
     private final Thread dispatcher;
     private final FollowerConsensus consensus = new FollowerConsensus();
     private volatile @Nullable Throwable fault;
+    private @Nullable StorageException failedInstall;
 
     /**
      * Starts on an existing store. An interrupted snapshot installation must be finished before, see
@@ -144,7 +146,12 @@ final class TestMember implements AutoCloseable {
 
     void install(Snapshot snapshot) {
         consensus.committed = snapshot.index();
-        machine.installSnapshot(snapshot);
+        try {
+            machine.installSnapshot(snapshot);
+        } catch (StorageException e) {
+            failedInstall = e;
+            throw e;
+        }
     }
 
     HashKvResponse hashKv() {
@@ -178,7 +185,8 @@ final class TestMember implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         Throwable reported = fault;
-        if (reported != null) {
+        // A step of the compaction that runs after a failed installation reports that failure again.
+        if (reported != null && (failedInstall == null || !failedInstall.equals(reported.getCause()))) {
             throw new AssertionError("the member reported a fault", reported);
         }
     }
