@@ -24,6 +24,7 @@ import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.config.BackupConfig;
 import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.runtime.CountedMetrics;
+import dev.quorate.server.timeline.Ancestry;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.SeenBackups;
@@ -79,6 +80,7 @@ class BackupScheduleTest {
     private List<Long> removed = List.of();
     private final List<Long> called = new ArrayList<>();
     private Runnable duringWrite = () -> {};
+    private Runnable duringCatchUp = () -> {};
     private List<Verdict> verdicts = List.of();
     private Set<Long> lifts = Set.of();
     private boolean alarm;
@@ -140,6 +142,7 @@ class BackupScheduleTest {
 
         @Override
         public Position catchUp() {
+            duringCatchUp.run();
             return new Position(1, 5);
         }
 
@@ -271,6 +274,19 @@ class BackupScheduleTest {
         assertThat(work.resolve("backups").resolve(files().get(0))).hasContent(ROWS + "good");
         assertThat(count("success")).isEqualTo(1);
         assertThat(metrics.value("quorate_backup_last_size_bytes")).isEqualTo(ROWS.length() + 4);
+    }
+
+    @Test
+    void aLeaderThatIsDeposedWhileItAsksItsPeersBeginsNoTimeline() {
+        history.set(Ancestry.NONE);
+        leader = true;
+        duringCatchUp = () -> leader = false;
+
+        pass(INTERVAL);
+
+        assertThat(leader).isFalse();
+        assertThat(history.get()).isEqualTo(Ancestry.NONE);
+        assertThat(files()).isEmpty();
     }
 
     @Test

@@ -208,7 +208,11 @@ public final class TimelineExchange implements AutoCloseable {
         return next;
     }
 
+    /** No peer adopts the timeline of a former leader, and its record would make a restore ask which one is meant. */
     private Timeline begin(Ancestry ancestry, long nowMillis) {
+        if (!cluster.isLeader()) {
+            throw new IllegalStateException("the member is no longer the leader");
+        }
         TimelineId id = new TimelineId(random.getAsLong() | 1);
         Logs.of(TimelineExchange.class).atInfo().addKeyValue("history", id).log("beginning a new timeline of backups");
         return Timeline.begin(id, ancestry, nowMillis);
