@@ -23,7 +23,7 @@ import org.slf4j.Logger;
  *
  * <pre>
  * DATA/restoring.tmp/member/   the new member while it is written
- * WAL/restoring.tmp            path of DATA, in a separate log directory; written before the log
+ * WAL/restored-for.tmp         path of DATA, in a separate log directory; written before the log
  * </pre>
  *
  * <p>The rename of the member to {@code DATA/member} is the commit point. Until then, no member starts on the
@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 final class RestoreFolders {
     private static final Logger LOG = Logs.of(RestoreFolders.class);
     private static final String MEMBER = "member";
-    private static final String NOTE = "restoring.tmp";
+    private static final String NOTE = "restored-for.tmp";
 
     private final Path data;
     private final Path aside;
@@ -128,11 +128,14 @@ final class RestoreFolders {
             return false;
         }
         Path note = log.resolve(NOTE);
-        if (!Files.isRegularFile(note)
+        Path lock = log.resolve(DataDir.LOG_LOCK);
+        if (!Files.exists(aside)) {
+            return entries(log).equals(List.of(lock));
+        } else if (!Files.isRegularFile(note)
                 || !Files.readString(note).equals(absolute(data).toString())) {
-            return Files.exists(aside) // the restore has ended before it wrote the note, or while it cleaned up
-                    ? entries(log).stream().allMatch(file -> file.toString().endsWith(".tmp"))
-                    : entries(log).equals(List.of(log.resolve(DataDir.LOG_LOCK)));
+            // The restore has ended before it wrote the note, or while it cleaned up.
+            List<Path> own = List.of(absolute(lock), absolute(DurableFiles.temporary(note)), absolute(aside));
+            return entries(log).stream().map(RestoreFolders::absolute).allMatch(own::contains);
         }
         try {
             return Wal.read(log, Long.MAX_VALUE, 0)
@@ -202,13 +205,13 @@ final class RestoreFolders {
         if (!Files.isDirectory(log)) {
             return;
         }
-        for (String suffix : List.of(".wal", ".tmp")) { // the next restore needs the note if the log stays
-            for (Path file : entries(log)) {
-                if (Files.isRegularFile(file) && file.toString().endsWith(suffix)) {
-                    Files.delete(file);
-                }
+        for (Path file : entries(log)) {
+            String name = String.valueOf(file.getFileName());
+            if (Files.isRegularFile(file) && (name.endsWith(".wal") || name.endsWith(".tmp")) && !name.equals(NOTE)) {
+                Files.delete(file);
             }
         }
+        Files.deleteIfExists(log.resolve(NOTE)); // last, because the next restore needs it if the log stays
         if (entries(log).isEmpty() && !Files.isSymbolicLink(log)) {
             Files.delete(log);
         }

@@ -341,7 +341,7 @@ class UnusualDataDirTest {
         Members.save(snapshot, random);
         Members.create(work.resolve("other"), wal, "h2", random);
         Files.createDirectories(data.resolve("restoring.tmp"));
-        Files.writeString(wal.resolve("restoring.tmp"), data.toString());
+        Files.writeString(wal.resolve("restored-for.tmp"), data.toString());
         FileTree before = FileTree.read(wal);
         assertThatThrownBy(() -> restore(data, wal).run()).hasMessageContaining("exists");
         assertThat(FileTree.read(wal)).isEqualTo(before);
@@ -355,6 +355,24 @@ class UnusualDataDirTest {
         FileTree before = FileTree.read(wal);
         assertThatThrownBy(() -> restore(data, wal).run()).hasMessageContaining("exists");
         assertThat(FileTree.read(wal)).isEqualTo(before);
+    }
+
+    @Test
+    void restoresWithTheLogInTheDataDirItself() throws IOException {
+        String saved = Members.save(snapshot, random);
+        restore(data, data).run();
+        try (EmbeddedMember member = Members.start(data, data, "h2")) {
+            assertThat(Members.content(member)).isEqualTo(saved);
+        }
+    }
+
+    @Test
+    void keepsTemporaryFilesOfOthersAfterAnInterruptedRestore() throws IOException {
+        Members.save(snapshot, random);
+        Files.createDirectories(data.resolve("restoring.tmp"));
+        Path other = Files.createFile(Files.createDirectory(wal).resolve("other.tmp"));
+        assertThatThrownBy(() -> restore(data, wal).run()).hasMessageContaining("exists");
+        assertThat(other).exists();
     }
 
     @Test
