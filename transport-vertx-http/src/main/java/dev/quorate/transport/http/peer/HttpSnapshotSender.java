@@ -63,6 +63,9 @@ final class HttpSnapshotSender extends SnapshotSender {
                     .map(body -> received.statusCode() == PeerResponses.NO_CONTENT
                             ? ""
                             : received.statusCode() + " " + body.toString().strip()));
+            for (Future<Void> written : inFlight) { // on a slow link, all of them together may exceed the timeout
+                await(written, WRITE_SECONDS_MAX);
+            }
             await(request.end(), WRITE_SECONDS_MAX);
             throwIfFailed(await(failure, RESPONSE_SECONDS_MAX));
             saved = true;
