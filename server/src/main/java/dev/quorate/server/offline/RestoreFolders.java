@@ -6,6 +6,7 @@ import dev.quorate.log.Logs;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.DirectoryLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -22,8 +23,9 @@ import org.slf4j.Logger;
  * The directories that a restore writes.
  *
  * <pre>
- * DATA/restoring.tmp/member/   the new member while it is written
- * WAL/restored-for.tmp         path of DATA, in a separate log directory; written before the log
+ * DATA/restoring.tmp/moving.lock   locked from before the first deletion until after the last one
+ * DATA/restoring.tmp/member/       the new member while it is written
+ * WAL/restored-for.tmp             path of DATA, in a separate log directory; written before the log
  * </pre>
  *
  * <p>The rename of the member to {@code DATA/member} is the commit point. Until then, no member starts on the
@@ -37,14 +39,19 @@ final class RestoreFolders {
     private final Path data;
     private final Path aside;
     private final @Nullable Path wal;
-    private final List<Path> created = new ArrayList<>(); // each is followed by its new parents
+
+    /** Writes a durable member to an empty directory. */
+    interface MemberWriter {
+        void writeTo(DataDir made) throws IOException;
+    }
 
     RestoreFolders(Path dataDir, @Nullable Path walDir) {
         Path separateWal = walDir == null ? null : withoutParentSteps(walDir);
         this.data = withoutParentSteps(dataDir);
         this.aside = DataDir.restoredMember(data);
         boolean usual = separateWal == null
-                || absolute(separateWal).equals(absolute(data.resolve(MEMBER).resolve("wal")));
+                || withoutLinks(separateWal)
+                        .equals(withoutLinks(data.resolve(MEMBER).resolve("wal")));
         this.wal = usual ? null : separateWal;
     }
 
@@ -61,25 +68,24 @@ final class RestoreFolders {
         } else if (!name.toString().equals("..")) {
             return base.resolve(name);
         }
+        return absolute(withoutLinks(base).resolve(name));
+    }
+
+    /** Returns the real path, as far as it exists. */
+    private static Path withoutLinks(Path path) {
+        Path parent = path.toAbsolutePath().getParent();
+        Path name = path.getFileName();
         try {
-            return absolute((Files.exists(base) ? base.toRealPath() : base).resolve(name));
+            return Files.exists(path) || parent == null || name == null
+                    ? path.toRealPath()
+                    : withoutLinks(parent).resolve(name);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot resolve " + path, e);
         }
     }
 
-    Path data() {
-        return data;
-    }
-
     private static Path absolute(Path path) {
         return path.toAbsolutePath().normalize();
-    }
-
-    /** Returns the directory of the log; null if it is in the usual place. */
-    @Nullable
-    Path wal() {
-        return wal;
     }
 
     /**
@@ -89,28 +95,40 @@ final class RestoreFolders {
      * @throws dev.quorate.server.boot.BootException if that restore still runs
      */
     void check() {
-        String notEmpty = "data-dir \"" + data + "\" not empty or could not be read"; // same text as etcd
         Path log = wal;
-        if (log != null && absolute(log).startsWith(absolute(data.resolve(MEMBER)))) {
-            throw new IllegalArgumentException("wal-dir \"" + log + "\" is in " + data.resolve(MEMBER)
-                    + ", which the restore creates: choose another one");
-        }
         try {
-            for (Path entry : entries(data)) {
-                boolean ofLog = log != null
-                        && (absolute(log).startsWith(absolute(entry))
-                                || absolute(log).equals(absolute(data)));
-                if (!entry.equals(aside) && !(ofLog && Files.exists(aside) && !entry.endsWith(MEMBER))) {
-                    throw new IllegalArgumentException(notEmpty);
-                }
-            }
+            checkData();
             DataDir.openReadOnly(aside, log).close();
             if (log != null && Files.exists(log) && !isLeftOver(log)) {
-                throw new IllegalArgumentException("wal-dir \"" + log + "\" exists");
+                throw exists(log);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(notEmpty, e);
+            throw new UncheckedIOException(notEmpty(), e);
         }
+    }
+
+    private void checkData() throws IOException {
+        Path log = wal == null ? null : withoutLinks(wal);
+        for (Path folder : List.of(data.resolve(MEMBER), aside)) {
+            if (log != null && log.startsWith(withoutLinks(folder))) {
+                throw new IllegalArgumentException(
+                        "wal-dir \"" + wal + "\" is in " + folder + ", which the restore creates: choose another one");
+            }
+        }
+        for (Path entry : entries(data)) {
+            boolean ofLog = log != null && (log.startsWith(withoutLinks(entry)) || log.equals(withoutLinks(data)));
+            if (!entry.equals(aside) && !(ofLog && Files.exists(aside) && !entry.endsWith(MEMBER))) {
+                throw new IllegalArgumentException(notEmpty());
+            }
+        }
+    }
+
+    private String notEmpty() {
+        return "data-dir \"" + data + "\" not empty or could not be read"; // same text as etcd
+    }
+
+    private static IllegalArgumentException exists(Path log) {
+        return new IllegalArgumentException("wal-dir \"" + log + "\" exists");
     }
 
     private static List<Path> entries(Path folder) throws IOException {
@@ -146,43 +164,63 @@ final class RestoreFolders {
         }
     }
 
-    /** Deletes the files of an earlier restore, and returns the locked directory of the new member. */
-    DataDir begin() throws IOException {
-        noteMissing(data);
-        Path log = wal;
-        if (log != null) {
-            noteMissing(log);
+    /** Replaces the files of an earlier restore by a new member, and commits it. A failure deletes the new files. */
+    void write(MemberWriter writer) throws IOException {
+        check();
+        List<Path> own = new ArrayList<>(ownFolders(aside));
+        if (wal != null) {
+            own.addAll(ownFolders(wal));
         }
-        DurableFiles.createPrivateDirectories(aside);
-        DataDir made = DataDir.open(aside, log);
-        try {
-            made.clear();
-            if (log != null) {
-                DurableFiles.write(log.resolve(NOTE), absolute(data).toString().getBytes(StandardCharsets.UTF_8));
+        try (DirectoryLock lock = new DirectoryLock()) {
+            DurableFiles.createPrivateDirectories(aside);
+            lock.whileMoving(aside, () -> writeLocked(writer, lock));
+        } finally {
+            own.forEach(RestoreFolders::deleteIfEmpty);
+        }
+    }
+
+    /** Returns a directory and its parents, as far as they are missing or inside the data directory. */
+    private List<Path> ownFolders(Path folder) {
+        List<Path> own = new ArrayList<>();
+        for (Path each = absolute(folder); each != null; each = each.getParent()) {
+            boolean inside = each.startsWith(absolute(data)) && !each.equals(absolute(data));
+            if (inside || Files.notExists(each, LinkOption.NOFOLLOW_LINKS)) {
+                own.add(each);
             }
-            return made;
-        } catch (IOException | RuntimeException e) {
-            made.close();
-            throw e;
+        }
+        return own;
+    }
+
+    /** Repeats the checks, because another restore may have ended before this one has got the locks. */
+    private void writeLocked(MemberWriter writer, DirectoryLock lock) throws IOException {
+        checkData();
+        Path log = wal;
+        boolean ours = false;
+        try {
+            try (lock; // Windows renames no directory with an open file
+                    DataDir made = DataDir.open(aside, log, lock)) {
+                if (log != null && made.hasLog() && !isLeftOver(log)) {
+                    throw exists(log);
+                }
+                ours = true;
+                made.clear();
+                if (log != null) {
+                    DurableFiles.write(
+                            log.resolve(NOTE), absolute(data).toString().getBytes(StandardCharsets.UTF_8));
+                }
+                writer.writeTo(made);
+            }
+            Ownership.giveNewMember(data, aside, log);
+            DurableFiles.syncDirectory(aside.resolve(MEMBER));
+            DurableFiles.replace(aside.resolve(MEMBER), data.resolve(MEMBER));
+        } finally {
+            if (ours) {
+                deleteUncommitted();
+            }
         }
     }
 
-    private void noteMissing(Path folder) {
-        for (Path each = absolute(folder);
-                each != null && Files.notExists(each, LinkOption.NOFOLLOW_LINKS);
-                each = each.getParent()) {
-            created.add(each);
-        }
-    }
-
-    /** Makes the new member that of the data directory. It must be durable and closed. */
-    void commit() throws IOException {
-        DurableFiles.syncDirectory(aside.resolve(MEMBER));
-        DurableFiles.replace(aside.resolve(MEMBER), data.resolve(MEMBER));
-    }
-
-    /** Deletes the temporary files, and the log and new directories of a restore that was not committed. */
-    void end() {
+    private void deleteUncommitted() {
         Path log = wal;
         try {
             if (log != null && !Files.exists(data.resolve(MEMBER))) {
@@ -190,14 +228,20 @@ final class RestoreFolders {
             } else if (log != null) {
                 Files.deleteIfExists(log.resolve(NOTE));
             }
-            DurableFiles.deleteTree(aside);
-            for (Path folder : created) {
-                if (Files.isDirectory(folder) && entries(folder).isEmpty()) {
-                    Files.delete(folder);
-                }
-            }
+            DurableFiles.deleteTree(aside.resolve(MEMBER));
         } catch (IOException e) {
             LOG.atWarn().setCause(e).addKeyValue("path", aside).log("failed to delete the files of the restore");
+        }
+    }
+
+    private static void deleteIfEmpty(Path folder) {
+        try {
+            if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
+                    && entries(folder).isEmpty()) {
+                Files.delete(folder);
+            }
+        } catch (IOException e) {
+            LOG.atWarn().setCause(e).addKeyValue("path", folder).log("failed to delete the files of the restore");
         }
     }
 

@@ -14,7 +14,6 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.embed.EmbeddedMember;
-import dev.quorate.server.offline.SnapshotRestore;
 import dev.quorate.server.offline.StoreConversion;
 import dev.quorate.tests.harness.CommandLines;
 import java.io.IOException;
@@ -35,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Offline commands on unusual directories: other disks and owners, two stores, a missing log, failed restores. */
+/** Offline commands on unusual directories: other disks and owners, two stores, a missing log. */
 @Timeout(300)
 @Tag("slow")
 class UnusualDataDirTest {
@@ -302,87 +301,6 @@ class UnusualDataDirTest {
             }
             Files.delete(data.resolve("member/LOCK"));
         }
-    }
-
-    private SnapshotRestore restore(Path target, Path log) {
-        return SnapshotRestore.of(snapshot, target).storage("h2").walDir(log);
-    }
-
-    @Test
-    void leavesNoLogWhenTheDiskIsFull() throws IOException {
-        String saved = Members.save(snapshot, random);
-        Path full = ObservedFiles.of(wal, (operation, paths) -> {
-            if (operation.equals("write")) {
-                throw new IOException("No space left on device");
-            }
-        });
-        assertThatThrownBy(() -> restore(data, full).run()).hasRootCauseMessage("No space left on device");
-        assertThat(wal).doesNotExist();
-        assertThat(data).doesNotExist();
-        restore(data, ObservedFiles.quick(wal)).run();
-        assertThat(content()).isEqualTo(saved);
-    }
-
-    @Test
-    void restoresAfterAnInterruptedRestoreOfAnEarlierRelease() throws IOException {
-        String saved = Members.save(snapshot, random);
-        Files.writeString(
-                Files.createDirectories(data.resolve("restoring.tmp/member/snap"))
-                        .resolve("db"),
-                "half");
-        Files.createFile(Files.createDirectory(wal).resolve("lock.tmp"));
-        assertThatThrownBy(this::content).hasMessageContaining("quoratectl snapshot restore");
-        restore(data, ObservedFiles.quick(wal)).run();
-        assertThat(content()).isEqualTo(saved);
-    }
-
-    @Test
-    void keepsALogThatAMemberHasUsedSinceAnInterruptedRestore() throws IOException {
-        Members.save(snapshot, random);
-        Members.create(work.resolve("other"), wal, "h2", random);
-        Files.createDirectories(data.resolve("restoring.tmp"));
-        Files.writeString(wal.resolve("restored-for.tmp"), data.toString());
-        FileTree before = FileTree.read(wal);
-        assertThatThrownBy(() -> restore(data, wal).run()).hasMessageContaining("exists");
-        assertThat(FileTree.read(wal)).isEqualTo(before);
-    }
-
-    @Test
-    void keepsALogThatAnotherRestoreHasWrittenSinceAnInterruptedOne() throws IOException {
-        Members.save(snapshot, random);
-        Files.writeString(Files.createDirectories(data.resolve("restoring.tmp")).resolve("wal-dir"), wal.toString());
-        restore(work.resolve("other"), ObservedFiles.quick(wal)).run();
-        FileTree before = FileTree.read(wal);
-        assertThatThrownBy(() -> restore(data, wal).run()).hasMessageContaining("exists");
-        assertThat(FileTree.read(wal)).isEqualTo(before);
-    }
-
-    @Test
-    void restoresWithTheLogInTheDataDirItself() throws IOException {
-        String saved = Members.save(snapshot, random);
-        restore(data, data).run();
-        try (EmbeddedMember member = Members.start(data, data, "h2")) {
-            assertThat(Members.content(member)).isEqualTo(saved);
-        }
-    }
-
-    @Test
-    void keepsTemporaryFilesOfOthersAfterAnInterruptedRestore() throws IOException {
-        Members.save(snapshot, random);
-        Files.createDirectories(data.resolve("restoring.tmp"));
-        Path other = Files.createFile(Files.createDirectory(wal).resolve("other.tmp"));
-        assertThatThrownBy(() -> restore(data, wal).run()).hasMessageContaining("exists");
-        assertThat(other).exists();
-    }
-
-    @Test
-    void refusesASecondRestoreWhileTheFirstOneRuns() throws IOException {
-        String saved = Members.save(snapshot, random);
-        restore(data, ObservedFiles.quick(wal))
-                .progress(bytes ->
-                        assertThatThrownBy(() -> restore(data, wal).run()).hasMessageContaining("in use"))
-                .run();
-        assertThat(content()).isEqualTo(saved);
     }
 
     @Test

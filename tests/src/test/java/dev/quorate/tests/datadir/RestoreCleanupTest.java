@@ -1,0 +1,190 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.datadir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.quorate.api.seed.TestSeed;
+import dev.quorate.api.testing.ObservedFiles;
+import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.server.offline.SnapshotRestore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A restore deletes only its own files, and a failed one can be repeated. */
+@Timeout(300)
+@Tag("slow")
+class RestoreCleanupTest {
+    private final Random random = TestSeed.random();
+
+    @TempDir
+    Path work;
+
+    private Path data;
+    private Path wal;
+    private Path snapshot;
+
+    @BeforeEach
+    void name() {
+        data = work.resolve("data");
+        wal = work.resolve("wal");
+        snapshot = work.resolve("saved.db");
+    }
+
+    private String content() {
+        return Members.content(ObservedFiles.quick(data), ObservedFiles.quick(wal));
+    }
+
+    private SnapshotRestore restore(Path target, Path log) {
+        return SnapshotRestore.of(snapshot, target).storage("h2").walDir(log);
+    }
+
+    @Test
+    void leavesNoLogWhenTheDiskIsFull() throws IOException {
+        String saved = Members.save(snapshot, random);
+        Path full = ObservedFiles.of(wal, (operation, paths) -> {
+            if (operation.equals("write")) {
+                throw new IOException("No space left on device");
+            }
+        });
+        assertThatThrownBy(() -> restore(data, full).run()).hasRootCauseMessage("No space left on device");
+        assertThat(wal).doesNotExist();
+        assertThat(data).doesNotExist();
+        restore(data, ObservedFiles.quick(wal)).run();
+        assertThat(content()).isEqualTo(saved);
+    }
+
+    @Test
+    void restoresAfterAnInterruptedRestoreOfAnEarlierRelease() throws IOException {
+        String saved = Members.save(snapshot, random);
+        Files.writeString(
+                Files.createDirectories(data.resolve("restoring.tmp/member/snap"))
+                        .resolve("db"),
+                "half");
+        Files.createFile(Files.createDirectory(wal).resolve("lock.tmp"));
+        assertThatThrownBy(this::content).hasMessageContaining("quoratectl snapshot restore");
+        restore(data, ObservedFiles.quick(wal)).run();
+        assertThat(content()).isEqualTo(saved);
+    }
+
+    @Test
+    void keepsALogThatAMemberHasUsedSinceAnInterruptedRestore() throws IOException {
+        Members.save(snapshot, random);
+        Members.create(work.resolve("other"), wal, "h2", random);
+        Files.createDirectories(data.resolve("restoring.tmp"));
+        Files.writeString(wal.resolve("restored-for.tmp"), data.toString());
+        FileTree before = FileTree.read(wal);
+        assertThatThrownBy(() -> restore(data, wal).run()).hasMessageContaining("exists");
+        assertThat(FileTree.read(wal)).isEqualTo(before);
+    }
+
+    @Test
+    void keepsALogThatAnotherRestoreHasWrittenSinceAnInterruptedOne() throws IOException {
+        Members.save(snapshot, random);
+        Files.writeString(Files.createDirectories(data.resolve("restoring.tmp")).resolve("wal-dir"), wal.toString());
+        restore(work.resolve("other"), ObservedFiles.quick(wal)).run();
+        FileTree before = FileTree.read(wal);
+        assertThatThrownBy(() -> restore(data, wal).run()).hasMessageContaining("exists");
+        assertThat(FileTree.read(wal)).isEqualTo(before);
+    }
+
+    @Test
+    void restoresWithTheLogInTheDataDirItself() throws IOException {
+        String saved = Members.save(snapshot, random);
+        restore(data, data).run();
+        try (EmbeddedMember member = Members.start(data, data, "h2")) {
+            assertThat(Members.content(member)).isEqualTo(saved);
+        }
+    }
+
+    @Test
+    void keepsTemporaryFilesOfOthersAfterAnInterruptedRestore() throws IOException {
+        Members.save(snapshot, random);
+        Files.createDirectories(data.resolve("restoring.tmp"));
+        Path other = Files.createFile(Files.createDirectory(wal).resolve("other.tmp"));
+        assertThatThrownBy(() -> restore(data, wal).run()).hasMessageContaining("exists");
+        assertThat(other).exists();
+    }
+
+    /** The second restore runs before each change of a file by the first one, which may fail at its end. */
+    @ParameterizedTest
+    @CsvSource({"data, false", "data, true", "other, false"})
+    void keepsTheResultOfOneOfTwoConcurrentRestores(String secondData, boolean firstFails) throws IOException {
+        String firstSaved = Members.save(snapshot, random);
+        Path secondSnapshot = Files.createDirectory(work.resolve("second")).resolve("saved.db");
+        String secondSaved = Members.save(secondSnapshot, random);
+        List<Throwable> second = new ArrayList<>(); // null for a success
+        for (int step = 0; second.size() == step; step++) {
+            Path root = Files.createDirectory(work.resolve("step-" + step));
+            Path plain = ObservedFiles.quick(root);
+            AtomicInteger remaining = new AtomicInteger(step);
+            Path observed = ObservedFiles.of(root, (operation, paths) -> {
+                if (remaining.getAndDecrement() == 0) {
+                    second.add(catchThrowable(SnapshotRestore.of(secondSnapshot, plain.resolve(secondData))
+                            .storage("h2")
+                            .token("second")
+                            .walDir(plain.resolve("wal"))::run));
+                }
+                if (firstFails && operation.equals("move") && paths.get(0).endsWith("member")) {
+                    throw new IOException("Input/output error");
+                }
+            });
+            Throwable first = catchThrowable(restore(observed.resolve("data"), observed.resolve("wal"))::run);
+
+            if (second.size() > step && second.get(step) == null) {
+                assertThat(first).as("step %d", step).isNotNull();
+                assertThat(Members.content(plain.resolve(secondData), plain.resolve("wal")))
+                        .isEqualTo(secondSaved);
+            } else if (firstFails) {
+                assertThat(root).as("step %d", step).isEmptyDirectory();
+            } else {
+                assertThat(first).as("step %d", step).isNull();
+                assertThat(Members.content(plain.resolve("data"), plain.resolve("wal")))
+                        .isEqualTo(firstSaved);
+            }
+        }
+        assertThat(second).containsNull().anyMatch(e -> String.valueOf(e).contains("in use"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data/restoring.tmp/log", "link/restoring.tmp/log", "link/member/log"})
+    void refusesALogInADirectoryThatItRenamesOrDeletes(String log) throws IOException {
+        Members.save(snapshot, random);
+        Files.createSymbolicLink(work.resolve("link"), data);
+        assertThatThrownBy(restore(data, work.resolve(log))::run).hasMessageContaining("choose another one");
+        assertThat(data).doesNotExist();
+
+        Files.createDirectory(data);
+        assertThatThrownBy(restore(data, work.resolve(log)).dryRun(true)::run)
+                .hasMessageContaining("choose another one");
+        restore(data, work.resolve("link/member/wal")).run();
+        assertThat(data.toFile().list()).containsExactly("member");
+    }
+
+    @Test
+    void restoresAfterAnInterruptedAndAFailedRestoreWithTheLogInTheDataDir() throws IOException {
+        String saved = Members.save(snapshot, random);
+        wal = Files.createDirectories(data.resolve("logs/wal"));
+        Files.createDirectory(data.resolve("restoring.tmp"));
+        SnapshotRestore failing = restore(data, wal).progress(bytes -> {
+            throw new IllegalStateException("cancelled");
+        });
+        assertThatThrownBy(failing::run).hasMessage("cancelled");
+        restore(data, wal).run();
+        assertThat(content()).isEqualTo(saved);
+    }
+}
