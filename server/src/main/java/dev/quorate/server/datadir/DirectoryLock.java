@@ -44,7 +44,7 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    /** Renames or deletes {@code member}, and then locks the new one. */
+    /** Renames or deletes {@code member}. It may lock the new one. */
     @API(status = API.Status.INTERNAL)
     public interface Move {
         void run() throws IOException;

@@ -15,6 +15,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +24,7 @@ import org.slf4j.Logger;
  * The directories that a restore writes.
  *
  * <pre>
- * DATA/restoring.tmp/moving.lock   locked from before the first deletion until after the last one
+ * DATA/restoring.tmp/moving.lock   locked while the restore writes or deletes files
  * DATA/restoring.tmp/member/       the new member while it is written
  * WAL/restored-for.tmp             path of DATA, in a separate log directory; written before the log
  * </pre>
@@ -35,6 +36,12 @@ final class RestoreFolders {
     private static final Logger LOG = Logs.of(RestoreFolders.class);
     private static final String MEMBER = "member";
     private static final String NOTE = "restored-for.tmp";
+
+    /** The files that a restore creates in the directory of the log before the note: the lock, and the note's draft. */
+    private static final Pattern BEFORE_NOTE = Pattern.compile("lock\\.tmp(\\.owner-.*)?|restored-for\\.tmp\\.tmp");
+
+    /** The files that it creates after the note: the first segment, and the spare one. */
+    private static final Pattern AFTER_NOTE = Pattern.compile("0{16}-0{16}\\.wal|0\\.tmp");
 
     private final Path data;
     private final Path aside;
@@ -145,15 +152,17 @@ final class RestoreFolders {
         if (!Files.isDirectory(log)) {
             return false;
         }
-        Path note = log.resolve(NOTE);
-        Path lock = log.resolve(DataDir.LOG_LOCK);
         if (!Files.exists(aside)) {
-            return entries(log).equals(List.of(lock));
-        } else if (!Files.isRegularFile(note)
-                || !Files.readString(note).equals(absolute(data).toString())) {
-            // The restore has ended before it wrote the note, or while it cleaned up.
-            List<Path> own = List.of(absolute(lock), absolute(DurableFiles.temporary(note)), absolute(aside));
-            return entries(log).stream().map(RestoreFolders::absolute).allMatch(own::contains);
+            return entries(log).equals(List.of(log.resolve(DataDir.LOG_LOCK)));
+        }
+        Path note = log.resolve(NOTE);
+        boolean noted = Files.isRegularFile(note)
+                && Files.readString(note).equals(absolute(data).toString());
+        for (Path entry : entries(log)) {
+            boolean own = matches(BEFORE_NOTE, entry) || (noted && (entry.equals(note) || matches(AFTER_NOTE, entry)));
+            if (!own && !withoutLinks(aside).startsWith(withoutLinks(entry))) {
+                return false;
+            }
         }
         try {
             return Wal.read(log, Long.MAX_VALUE, 0)
@@ -164,45 +173,45 @@ final class RestoreFolders {
         }
     }
 
+    private static boolean matches(Pattern names, Path file) {
+        return names.matcher(String.valueOf(file.getFileName())).matches();
+    }
+
     /** Replaces the files of an earlier restore by a new member, and commits it. A failure deletes the new files. */
     void write(MemberWriter writer) throws IOException {
         check();
-        List<Path> own = new ArrayList<>(ownFolders(aside));
-        if (wal != null) {
-            own.addAll(ownFolders(wal));
-        }
+        List<Path> own = new ArrayList<>(wal == null ? List.of() : missing(wal));
+        own.addAll(missing(aside)); // last, because the next restore needs it if a parent of the log stays
         try (DirectoryLock lock = new DirectoryLock()) {
             DurableFiles.createPrivateDirectories(aside);
             lock.whileMoving(aside, () -> writeLocked(writer, lock));
+            own.add(aside); // that of an earlier restore stays until now, so that no member starts without data
         } finally {
             own.forEach(RestoreFolders::deleteIfEmpty);
         }
     }
 
-    /** Returns a directory and its parents, as far as they are missing or inside the data directory. */
-    private List<Path> ownFolders(Path folder) {
-        List<Path> own = new ArrayList<>();
-        for (Path each = absolute(folder); each != null; each = each.getParent()) {
-            boolean inside = each.startsWith(absolute(data)) && !each.equals(absolute(data));
-            if (inside || Files.notExists(each, LinkOption.NOFOLLOW_LINKS)) {
-                own.add(each);
-            }
-        }
-        return own;
+    /** Returns a directory and its parents, as far as they do not exist. */
+    private static List<Path> missing(Path folder) {
+        return Stream.iterate(
+                        absolute(folder),
+                        each -> each != null && Files.notExists(each, LinkOption.NOFOLLOW_LINKS),
+                        Path::getParent)
+                .toList();
     }
 
-    /** Repeats the checks, because another restore may have ended before this one has got the locks. */
+    /** Repeats the checks, because another restore may have ended before this one takes the locks. */
     private void writeLocked(MemberWriter writer, DirectoryLock lock) throws IOException {
         checkData();
         Path log = wal;
-        boolean ours = false;
+        boolean ownsLog = false;
         try {
             try (lock; // Windows renames no directory with an open file
                     DataDir made = DataDir.open(aside, log, lock)) {
-                if (log != null && made.hasLog() && !isLeftOver(log)) {
+                if (log != null && !isLeftOver(log)) {
                     throw exists(log);
                 }
-                ours = true;
+                ownsLog = true;
                 made.clear();
                 if (log != null) {
                     DurableFiles.write(
@@ -214,14 +223,11 @@ final class RestoreFolders {
             DurableFiles.syncDirectory(aside.resolve(MEMBER));
             DurableFiles.replace(aside.resolve(MEMBER), data.resolve(MEMBER));
         } finally {
-            if (ours) {
-                deleteUncommitted();
-            }
+            cleanUp(ownsLog ? log : null);
         }
     }
 
-    private void deleteUncommitted() {
-        Path log = wal;
+    private void cleanUp(@Nullable Path log) {
         try {
             if (log != null && !Files.exists(data.resolve(MEMBER))) {
                 deleteLog(log);
@@ -250,12 +256,11 @@ final class RestoreFolders {
             return;
         }
         for (Path file : entries(log)) {
-            String name = String.valueOf(file.getFileName());
-            if (Files.isRegularFile(file) && (name.endsWith(".wal") || name.endsWith(".tmp")) && !name.equals(NOTE)) {
+            if (matches(BEFORE_NOTE, file) || matches(AFTER_NOTE, file)) {
                 Files.delete(file);
             }
         }
-        Files.deleteIfExists(log.resolve(NOTE)); // last, because the next restore needs it if the log stays
+        Files.deleteIfExists(log.resolve(NOTE)); // last, because it keeps the restores of other members out
         if (entries(log).isEmpty() && !Files.isSymbolicLink(log)) {
             Files.delete(log);
         }

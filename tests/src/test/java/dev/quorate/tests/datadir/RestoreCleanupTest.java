@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.testing.ObservedFiles;
+import dev.quorate.api.text.FailureText;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
@@ -111,18 +112,22 @@ class RestoreCleanupTest {
         }
     }
 
-    @Test
-    void keepsTemporaryFilesOfOthersAfterAnInterruptedRestore() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"other.tmp, false", "other.tmp, true", "other.wal, true"})
+    void keepsFilesOfOthersAfterAnInterruptedRestore(String name, boolean noted) throws IOException {
         Members.save(snapshot, random);
         Files.createDirectories(data.resolve("restoring.tmp"));
-        Path other = Files.createFile(Files.createDirectory(wal).resolve("other.tmp"));
+        Path other = Files.createFile(Files.createDirectory(wal).resolve(name));
+        if (noted) {
+            Files.writeString(wal.resolve("restored-for.tmp"), data.toString());
+        }
         assertThatThrownBy(() -> restore(data, wal).run()).hasMessageContaining("exists");
         assertThat(other).exists();
     }
 
     /** The second restore runs before each change of a file by the first one, which may fail at its end. */
     @ParameterizedTest
-    @CsvSource({"data, false", "data, true", "other, false"})
+    @CsvSource({"data, false", "data, true", "other, false", "other, true"})
     void keepsTheResultOfOneOfTwoConcurrentRestores(String secondData, boolean firstFails) throws IOException {
         String firstSaved = Members.save(snapshot, random);
         Path secondSnapshot = Files.createDirectory(work.resolve("second")).resolve("saved.db");
@@ -146,7 +151,9 @@ class RestoreCleanupTest {
             Throwable first = catchThrowable(restore(observed.resolve("data"), observed.resolve("wal"))::run);
 
             if (second.size() > step && second.get(step) == null) {
-                assertThat(first).as("step %d", step).isNotNull();
+                assertThat(FailureText.of(first))
+                        .as("step %d", step)
+                        .containsAnyOf("data-dir", "wal-dir", "moving.lock", "Input/output error");
                 assertThat(Members.content(plain.resolve(secondData), plain.resolve("wal")))
                         .isEqualTo(secondSaved);
             } else if (firstFails) {
@@ -176,14 +183,44 @@ class RestoreCleanupTest {
     }
 
     @Test
-    void restoresAfterAnInterruptedAndAFailedRestoreWithTheLogInTheDataDir() throws IOException {
+    void leavesNothingIfItCannotCreateTheLog() throws IOException {
+        Members.save(snapshot, random);
+        assertThatThrownBy(restore(data, snapshot.resolve("wal"))::run).hasMessageContaining("cannot write");
+        assertThat(data).doesNotExist();
+    }
+
+    @Test
+    void leavesALogToARestoreThatIsStillCleaningUp() throws IOException {
+        Members.save(snapshot, random);
+        Path note = wal.resolve("restored-for.tmp");
+        Path late = ObservedFiles.of(data, (operation, paths) -> {
+            if (Files.notExists(wal)) {
+                Files.createDirectory(wal);
+                Files.writeString(note, work.resolve("other").toString());
+            }
+        });
+        assertThatThrownBy(restore(late, wal)::run).hasMessageContaining("exists");
+        assertThat(note).hasContent(work.resolve("other").toString());
+        assertThat(data).doesNotExist();
+    }
+
+    /** The files are those of a restore that was killed before it wrote its note. */
+    @ParameterizedTest
+    @CsvSource({"data, wal", "data, data", "wal/data, wal", "data, data/logs/wal", "data, link/logs/wal"})
+    void restoresAfterAKilledAndAFailedRestore(String dataDir, String walDir) throws IOException {
         String saved = Members.save(snapshot, random);
-        wal = Files.createDirectories(data.resolve("logs/wal"));
-        Files.createDirectory(data.resolve("restoring.tmp"));
+        data = work.resolve(dataDir);
+        Files.createDirectories(data.resolve("restoring.tmp/member"));
+        Files.createSymbolicLink(work.resolve("link"), data);
+        wal = Files.createDirectories(work.resolve(walDir));
+        for (String name : List.of("lock.tmp", "lock.tmp.owner-1-1-1-1.tmp", "restored-for.tmp.tmp")) {
+            Files.createFile(wal.resolve(name));
+        }
         SnapshotRestore failing = restore(data, wal).progress(bytes -> {
             throw new IllegalStateException("cancelled");
         });
         assertThatThrownBy(failing::run).hasMessage("cancelled");
+        assertThatThrownBy(this::content).hasMessageContaining("quoratectl snapshot restore");
         restore(data, wal).run();
         assertThat(content()).isEqualTo(saved);
     }
