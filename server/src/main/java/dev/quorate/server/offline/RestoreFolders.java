@@ -160,7 +160,7 @@ final class RestoreFolders {
                 && Files.readString(note).equals(absolute(data).toString());
         for (Path entry : entries(log)) {
             boolean own = matches(BEFORE_NOTE, entry) || (noted && (entry.equals(note) || matches(AFTER_NOTE, entry)));
-            if (!own && !withoutLinks(aside).startsWith(withoutLinks(entry))) {
+            if (!own && !leadsOnlyToRestore(entry)) {
                 return false;
             }
         }
@@ -171,6 +171,16 @@ final class RestoreFolders {
         } catch (WalDamagedException e) {
             return false;
         }
+    }
+
+    /** The directory of the log may contain the data directory. */
+    private boolean leadsOnlyToRestore(Path entry) throws IOException {
+        Path real = withoutLinks(entry);
+        if (Files.isSymbolicLink(entry) || !withoutLinks(aside).startsWith(real)) {
+            return false;
+        }
+        List<Path> inner = entries(entry);
+        return real.equals(withoutLinks(aside)) || (inner.size() == 1 && leadsOnlyToRestore(inner.get(0)));
     }
 
     private static boolean matches(Pattern names, Path file) {
@@ -187,6 +197,12 @@ final class RestoreFolders {
             lock.whileMoving(aside, () -> writeLocked(writer, lock));
             own.add(aside); // that of an earlier restore stays until now, so that no member starts without data
         } finally {
+            if (wal != null
+                    && withoutLinks(wal).startsWith(withoutLinks(data))
+                    && Files.exists(wal.resolve(DataDir.LOG_LOCK))
+                    && !Files.exists(data.resolve(MEMBER))) {
+                own.remove(absolute(aside)); // a failure to lock the log has left its file
+            }
             own.forEach(RestoreFolders::deleteIfEmpty);
         }
     }

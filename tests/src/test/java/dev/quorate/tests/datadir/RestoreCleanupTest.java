@@ -190,6 +190,33 @@ class RestoreCleanupTest {
     }
 
     @Test
+    void restoresAfterAFailureToLockALogInTheDataDir() throws IOException {
+        String saved = Members.save(snapshot, random);
+        wal = data.resolve("wal");
+        Path failing = ObservedFiles.of(wal, (operation, paths) -> {
+            if (paths.get(0).endsWith("lock.tmp")) {
+                Files.createFile(paths.get(0));
+                throw new IOException("No locks available");
+            }
+        });
+        assertThatThrownBy(restore(ObservedFiles.quick(data), failing)::run).hasRootCauseMessage("No locks available");
+        restore(data, wal).run();
+        assertThat(content()).isEqualTo(saved);
+    }
+
+    @Test
+    void refusesALogAboveTheDataDirIfItHoldsOtherFiles() throws IOException {
+        Members.save(snapshot, random);
+        data = wal.resolve("etcd/data");
+        Files.createDirectories(data.resolve("restoring.tmp"));
+        Path other = Files.createFile(data.resolveSibling("other"));
+        assertThatThrownBy(restore(data, wal)::run).hasMessageContaining("exists");
+
+        Files.delete(other);
+        restore(data, wal).run();
+    }
+
+    @Test
     void leavesALogToARestoreThatIsStillCleaningUp() throws IOException {
         Members.save(snapshot, random);
         Path note = wal.resolve("restored-for.tmp");
