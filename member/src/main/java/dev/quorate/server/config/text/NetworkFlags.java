@@ -118,10 +118,10 @@ public final class NetworkFlags {
                 in.flag("socket-reuse-port", "Let other processes listen on the same client and peer ports.")
                         .withKey("socket-options.reuse-port")
                         .bool(now.reusePort()),
-                in.flag("raft-read-timeout", "Close a peer connection if no data arrives for this long.")
+                in.flag("raft-read-timeout", "Close a Raft message stream if no data arrives for this long.")
                         .withoutKey()
                         .duration(now.readTimeout()),
-                in.flag("raft-write-timeout", "Close a peer connection if a write stalls for this long.")
+                in.flag("raft-write-timeout", "Close a Raft message stream if a write stalls for this long.")
                         .withoutKey()
                         .duration(now.writeTimeout()),
                 localAddress);

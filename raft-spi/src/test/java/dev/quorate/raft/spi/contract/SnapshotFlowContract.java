@@ -267,6 +267,19 @@ public abstract class SnapshotFlowContract {
         assertThat(receiver.readBytes.get()).isEqualTo(LENGTH);
     }
 
+    /** A receiver that syncs to a slow disk reads nothing for longer than the write timeout of messages. */
+    @Test
+    @Tag("slow")
+    void waitsForAReceiverThatStalls() throws InterruptedException {
+        one.sendSnapshot(snapshot(), new ZeroContent());
+        assertThat(receiver.started.await(30, TimeUnit.SECONDS)).isTrue();
+
+        assertThat(sender.sent.poll(8, TimeUnit.SECONDS)).isNull();
+        receiver.allowed.countDown();
+        assertThat(sender.sent.poll(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(receiver.readBytes.get()).isEqualTo(LENGTH);
+    }
+
     /** Starts a transfer that stalls after its first half, from a restarted member 1. */
     private void startStalledTransfer() throws IOException {
         PeerTransport restarted = open(1, List.of());

@@ -29,7 +29,7 @@ final class HttpSnapshotSender extends SnapshotSender {
     /** Lets this thread and the event loop each work while the other waits for a CPU. */
     private static final int CHUNKS_IN_FLIGHT_MAX = 8;
 
-    private static final long WRITE_SECONDS_MAX = 60;
+    static final long WRITE_SECONDS_MAX = 60;
 
     /** The receiver checks and syncs the whole snapshot before it responds. */
     private static final long RESPONSE_SECONDS_MAX = 600;
@@ -90,7 +90,7 @@ final class HttpSnapshotSender extends SnapshotSender {
         String path = hasAgreedForm() ? PeerServer.AGREED_SNAPSHOT_PATH : PeerServer.SNAPSHOT_PATH;
         return Future.future(promise -> network.execute(() -> {
             PeerUrl url = peer.picker().pick();
-            network.request(network.requests(), url, HttpMethod.POST, path)
+            network.request(network.snapshots(), url, HttpMethod.POST, path)
                     .map(this::withHeaders)
                     .onFailure(failure -> peer.picker().unreachable(url))
                     .onComplete(promise);
