@@ -47,5 +47,12 @@ public final class PeerCallNames {
     /** Returns whether a downgrade is enabled. No request; the response is {@code true} or {@code false}. */
     public static final String DOWNGRADE_ENABLED = "downgrade-enabled";
 
+    /**
+     * Exchanges the state of two instances of the autopilot. etcd does not support this call. During a restore, the
+     * request lists every member id that the snapshot has ever used, so a transport must accept 4 MiB, or 390,000 ids.
+     */
+    @API(status = API.Status.INTERNAL)
+    public static final String AUTOPILOT = "autopilot";
+
     private PeerCallNames() {}
 }

@@ -12,6 +12,7 @@ import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
+import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.raft.spi.PeerIdentity;
 import dev.quorate.raft.spi.PeerObserver;
@@ -635,6 +636,22 @@ public abstract class PeerTransportContract {
         assertThat(call(a, B, "echo", CALL_NANOS).join()).isEqualTo(Bytes.utf8("you said hello"));
         assertThatThrownBy(() -> b.calls().handle("echo", CompletableFuture::completedFuture))
                 .isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void acceptsALongRequestOfTheAutopilot() {
+        Member a = member(A);
+        Member b = member(B);
+        b.calls().handle(PeerCallNames.AUTOPILOT, CompletableFuture::completedFuture);
+        connect(a, b);
+        Bytes request = Bytes.wrap(new byte[(4 << 20) - 100]); // leaves room for the framing
+
+        Bytes response = a.calls()
+                .call(B, PeerCallNames.AUTOPILOT, request, CALL_NANOS)
+                .toCompletableFuture()
+                .join();
+
+        assertThat(response.length()).isEqualTo(request.length());
     }
 
     @Test

@@ -4,6 +4,7 @@ package dev.quorate.server.autopilot.state;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.timeline.Lineage;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public record Report(Instance instance, Status status, String seeds, String token, boolean removed, Obstacle obstacle) {
     /** Name of the call. */
-    public static final String CALL = "autopilot";
+    public static final String CALL = PeerCallNames.AUTOPILOT;
 
     /**
      * What the sender is doing. An earlier release sends false for the values that it does not know.

@@ -34,7 +34,7 @@ final class ChannelFactory {
 
     static final int METADATA_BYTES_MAX = 64 << 10;
 
-    /** Limit for gRPC messages on the server. Frames and snapshot chunks are shorter. */
+    /** Limit for gRPC messages on the server. Only a call of the autopilot can come near it. */
     static final int MESSAGE_BYTES_MAX = 4 << 20;
 
     /** Limit for gRPC messages on the client. Responses of calls are not split. */

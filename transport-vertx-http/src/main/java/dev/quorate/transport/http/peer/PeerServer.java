@@ -36,6 +36,7 @@ final class PeerServer {
     private static final Logger LOG = Logs.of(PeerServer.class);
 
     private static final long CALL_BYTES_MAX = 64 << 10;
+    private static final long AUTOPILOT_CALL_BYTES_MAX = 4 << 20;
     static final String SNAPSHOT_PATH = "/raft/snapshot";
 
     /** Unknown to etcd and earlier releases, which may have taken the place of the member that agreed on the form. */
@@ -300,7 +301,8 @@ final class PeerServer {
         if (!call.name().equals(PeerCallNames.VERSION)) {
             response.putHeader(IdentityHeaders.CLUSTER, context.identity().clusterId());
         }
-        readBody(request, CALL_BYTES_MAX, "error reading body", body -> {
+        long bytesMax = call.name().equals(PeerCallNames.AUTOPILOT) ? AUTOPILOT_CALL_BYTES_MAX : CALL_BYTES_MAX;
+        readBody(request, bytesMax, "error reading body", body -> {
             Bytes argument =
                     call.requestInPath() ? Bytes.utf8(path.substring(call.path().length())) : Bytes.wrap(body);
             if (call.name().equals(PeerCallNames.PROMOTE) && !isNumber(argument.toUtf8())) {
