@@ -420,6 +420,7 @@ public final class KeySpace {
         return permissions.execute(write.request(above)).thenCompose(done -> {
             KeyEvent event = write.result(done);
             if (event != null) {
+                leases.revokeUnused(done);
                 return CompletableFuture.completedFuture(event);
             }
             return attempt == ATTEMPTS_MAX

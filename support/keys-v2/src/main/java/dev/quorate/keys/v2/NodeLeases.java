@@ -4,13 +4,20 @@ package dev.quorate.keys.v2;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.model.DeleteRangeResponse;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.LeaseGrantResponse;
+import dev.quorate.api.model.PutResponse;
+import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.ResponseOp;
+import dev.quorate.api.model.TxnResponse;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,6 +44,7 @@ final class NodeLeases {
     private static final long TTL_SECONDS_MAX = 9_000_000_000L;
     private static final long MILLIS = 1000;
     private static final long SIXTEENTHS = 16;
+    private static final long SOON_SECONDS = 60;
 
     private final Leases leases;
     private final LongSupplier wallMillis;
@@ -70,6 +78,44 @@ final class NodeLeases {
     /** Revokes a lease that is not needed. If that fails, the lease expires. */
     void revoke(long lease) {
         leases.revoke(lease);
+    }
+
+    /**
+     * Revokes the leases of files that a successful write has made unused, in the background. A lease that expires
+     * within a minute is not worth a proposal.
+     *
+     * <p>A revocation deletes keys. It is safe because the list of keys is linearizable, and no later v2 write uses the
+     * lease of an earlier one. It is never retried, because the id of a revoked lease can be granted again.
+     */
+    void revokeUnused(TxnResponse write) {
+        Set<Long> detached = new HashSet<>();
+        collectDetached(write, detached);
+        for (long lease : detached) {
+            if (isOfFile(lease) && expiration(lease).toEpochMilli() - nowMillis() > SOON_SECONDS * MILLIS) {
+                var unused = leases.timeToLive(lease, true).thenAccept(left -> {
+                    if (left.ttlSeconds() > SOON_SECONDS && left.keys().isEmpty()) {
+                        revoke(lease);
+                    }
+                });
+            }
+        }
+    }
+
+    /**
+     * Collects the leases of a replaced or deleted file and of its {@link NodePath#replacement}. An update keeps that
+     * key, and reads it last. Its lease is left to the write that detaches it, so that no lease is revoked twice. The
+     * deletion of a directory returns no keys.
+     */
+    private static void collectDetached(ResponseOp response, Set<Long> detached) {
+        if (response instanceof TxnResponse txn) {
+            txn.responses().forEach(each -> collectDetached(each, detached));
+        } else if (response instanceof PutResponse put && put.prevKv() != null) {
+            detached.add(put.prevKv().lease());
+        } else if (response instanceof DeleteRangeResponse delete) {
+            delete.prevKvs().forEach(key -> detached.add(key.lease()));
+        } else if (response instanceof RangeResponse kept) {
+            kept.kvs().forEach(key -> detached.remove(key.lease()));
+        }
     }
 
     /** Renews a lease for its granted TTL. Returns whether it still exists. */
