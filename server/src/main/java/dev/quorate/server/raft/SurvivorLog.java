@@ -91,18 +91,6 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
         return new Position(termOf(index), index);
     }
 
-    /**
-     * Returns the last entry up to an index that has the term of the commit index. The old cluster may have replaced an
-     * entry of a later term by one that it then committed with an earlier term.
-     */
-    public Position lastOfCommittedTerm(long index) {
-        long term = termOf(commitIndex());
-        long later = entries(commitIndex(), index).stream()
-                .filter(entry -> entry.term() == term)
-                .count();
-        return new Position(term, commitIndex() + later);
-    }
-
     /** Returns the point at which a forced recovery leaves this log, if it keeps the entries up to an index. */
     public Lineage.Fork forkAfter(long index) {
         return new Lineage.Fork(clusterId, commitIndex(), positionOf(index));

@@ -20,7 +20,6 @@ import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandHeader;
 import dev.quorate.schema.Commands;
 import dev.quorate.schema.MemberRecords;
-import dev.quorate.server.timeline.Position;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -186,14 +185,6 @@ class RaftBootstrapTest {
                 normal(1, 3),
                 change(1, 4, ConfChange.Type.REMOVE_NODE, 2));
         assertThat(survivor(content, 0).lastIndexBeforeRemoval()).isEqualTo(3);
-    }
-
-    @Test
-    void sharesNoUncommittedEntryOfALaterTermWithTheOldCluster() {
-        Entry founder = change(1, 1, ConfChange.Type.ADD_NODE, 1);
-        SurvivorLog log = survivor(log(new HardState(4, 0, 2), founder, normal(2, 2), normal(2, 3), normal(4, 4)), 0);
-        assertThat(log.lastOfCommittedTerm(4)).isEqualTo(new Position(2, 3));
-        assertThat(log.lastOfCommittedTerm(2)).isEqualTo(new Position(2, 2));
     }
 
     @Test

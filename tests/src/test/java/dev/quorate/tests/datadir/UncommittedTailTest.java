@@ -20,8 +20,14 @@ import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandHeader;
 import dev.quorate.schema.Commands;
 import dev.quorate.schema.MemberRecords;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.StoreConversion;
+import dev.quorate.server.timeline.Ancestry;
+import dev.quorate.server.timeline.Position;
+import dev.quorate.server.timeline.Timeline;
+import dev.quorate.server.timeline.TimelineId;
+import dev.quorate.server.timeline.io.TimelineFile;
 import dev.quorate.tests.harness.CommandLines;
 import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.ServerCommand;
@@ -80,6 +86,27 @@ class UncommittedTailTest {
 
         assertThat(assertSnapshotHas("committed", "first")).contains("before an uncommitted removal");
         assertForcedStartHas(engine, "committed", "first");
+    }
+
+    /** Otherwise the retention would keep the old cluster's last backups for ever. */
+    @Test
+    void forcedStartInheritsTheBackupsUpToTheEmptyEntryOfANewLeader() {
+        create("h2");
+        TimelineId id = new TimelineId(7);
+        timeline().set(Timeline.begin(id, Ancestry.NONE, 0));
+        Position end = new Position(log.lastTerm() + 1, log.lastIndex() + 1);
+        tail.add(new Entry(end.term(), end.index(), EntryType.NORMAL, Bytes.EMPTY));
+        appendTail(new HardState(end.term(), 0, log.state().commit()));
+
+        assertForcedStartHas("h2", "committed");
+        assertThat(timeline().get().ancestry().forks()).containsEntry(id, end);
+    }
+
+    private TimelineFile timeline() {
+        TimelineFile file = new TimelineFile(data().resolve("member"));
+        MemberConfig config = MemberConfig.DEFAULTS;
+        file.open(log.clusterId(), config.cluster().token(), config.peers().advertiseUrls(), Position.START);
+        return file;
     }
 
     @Test

@@ -271,8 +271,7 @@ record StoredMember(
                 autopilotRecord.accept(lineage -> timeline.fork(lineage, fork, lineage.clusterId()));
             }
             // A directory without a record has only a timeline.
-            Position shared = content == null ? end : survivorLog(content).lastOfCommittedTerm(end.index());
-            timeline.set(timeline.get().forkAt(shared));
+            timeline.set(timeline.get().forkAt(end));
         }
     }
 
