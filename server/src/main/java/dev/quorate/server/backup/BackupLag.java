@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The age of the oldest committed write that the backup location cannot restore, as an upper bound.
  *
- * <p>A new leader reads it from the location, so neither a leader change nor a restart resets it. This class has no
- * effects. Its monitor guards all state, so any thread may call it.
+ * <p>A new leader reads it from the location, so neither a leader change nor a restart resets it. After a backup by a
+ * deposed leader, it can be too low by the time that this leader took to step down. This class has no effects. Its
+ * monitor guards all state, so any thread may call it.
  */
 final class BackupLag {
     private static final long UNKNOWN = -1;

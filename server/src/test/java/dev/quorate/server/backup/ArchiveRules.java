@@ -194,7 +194,9 @@ final class ArchiveRules {
                 .orElse(cluster.log.states.firstKey());
         cluster.progressMillis = restorable == cluster.restorable ? cluster.progressMillis : world.nowMillis;
         cluster.restorable = restorable;
-        cluster.misledMillis = hasRival(cluster.leader()) ? world.nowMillis : cluster.misledMillis;
+        // Until a deposed leader steps down, it gives its outdated state the current time.
+        boolean deposed = cluster.members.stream().anyMatch(member -> member != cluster.leader() && member.isLeader());
+        cluster.misledMillis = deposed || hasRival(cluster.leader()) ? world.nowMillis : cluster.misledMillis;
     }
 
     /** Returns the age of the oldest write of a client that no location has the objects for. */
