@@ -4,7 +4,7 @@
  * on.
  *
  * <p>Starting points: {@link dev.quorate.server.timeline.Timeline} and {@link dev.quorate.server.timeline.Agreement}.
- * All types here are values, and all methods are pure. {@code timeline.io} has the file and the peer call, and
+ * All types here are values, and all methods are pure. {@code timeline.io} has the file and the peer calls, and
  * {@code timeline.proto} describes the formats.
  *
  * <h2>When a timeline begins</h2>
@@ -32,7 +32,8 @@
  * <ol>
  *   <li>The member forks durably before it writes the changed log. A crash in between costs an ID, and shares none.
  *   <li>A follower adopts a timeline only from its current leader, and only one that continues its own. A former leader
- *       of the log before a recovery cannot hand the old ID back.
+ *       of the log before a recovery cannot hand the old ID back. A leader without a timeline takes that of its
+ *       followers, if it continues the state of each.
  *   <li>A copy of all volumes with equal settings cannot be noticed at its startup. So the leader numbers each backup,
  *       and tells its peers the number first. A record with an unknown number, or beyond the end of the log, shows the
  *       copy.

@@ -53,6 +53,8 @@ final class BackupTimer {
     private Work work = Work.IDLE;
     private @Nullable Leadership leading;
     private long checkNanos; // when the next check is due
+    private long shareNanos; // when the leader next passes its timeline on
+    private boolean sharing;
     private long joinNanos; // when this member, as the leader, last saw a new peer
     private long extraPauseNanos = EXTRA_NANOS_MIN; // doubles with each backup that the archive needs
     private long lastMillis; // of the last backup that this member has written or found; 0 for none
@@ -64,6 +66,7 @@ final class BackupTimer {
         this.interval = interval;
         this.settleNanos = settleNanos;
         checkNanos = nowNanos;
+        shareNanos = nowNanos;
         joinNanos = nowNanos - CHECK_NANOS;
     }
 
@@ -78,6 +81,7 @@ final class BackupTimer {
         if (!leading.peers.containsAll(peers)) { // a new member needs the timeline before the cluster can be lost
             joinNanos = nowNanos;
             checkNanos = nowNanos;
+            shareNanos = nowNanos;
         }
         leading.peers = peers;
     }
@@ -100,11 +104,29 @@ final class BackupTimer {
                         || ((archiveNeedsBackup || !loss().isEmpty()) && nowNanos - leading.extraNanos >= 0))) {
             work = Work.SURVEYING;
         } else if (nowNanos - checkNanos >= 0) {
-            boolean calm = unusable.isEmpty() && nowNanos - joinNanos >= CHECK_NANOS;
-            checkNanos = nowNanos + (calm ? CHECK_NANOS : CHECK_NANOS / 20);
+            checkNanos = nextCheck(nowNanos);
             work = Work.CHECKING;
         }
         return work;
+    }
+
+    private long nextCheck(long nowNanos) {
+        boolean calm = unusable.isEmpty() && nowNanos - joinNanos >= CHECK_NANOS;
+        return nowNanos + (calm ? CHECK_NANOS : CHECK_NANOS / 20);
+    }
+
+    /** Returns whether the leader passes its timeline on now. That waits for no task, since the location may hang. */
+    synchronized boolean beginSharing(long nowNanos) {
+        if (sharing || work == Work.STOPPED || leading == null || nowNanos - shareNanos < 0) {
+            return false;
+        }
+        shareNanos = nextCheck(nowNanos);
+        sharing = true;
+        return true;
+    }
+
+    synchronized void endSharing() {
+        sharing = false;
     }
 
     synchronized void moveTo(Work next) {

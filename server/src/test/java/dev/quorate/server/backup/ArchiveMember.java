@@ -63,7 +63,7 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
     boolean hasLed; // a running task, or the next tick, may be that of a leader
     boolean lackedSpace; // a running task may have found the location full
     private final ArchiveModel world;
-    private @Nullable Handler handler;
+    private final Map<String, Handler> handlers = new HashMap<>();
 
     /** The members of one log. */
     static final class Cluster {
@@ -302,13 +302,13 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
         return cluster.members.stream()
                 .filter(peer -> peer.id == memberId && peer.isConnected() && isConnected())
                 .findFirst()
-                .map(peer -> Objects.requireNonNull(peer.handler).answer(request))
+                .map(peer -> Objects.requireNonNull(peer.handlers.get(name)).answer(request))
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         new PeerCallException(PeerCallException.Reason.UNREACHABLE, "cut off")));
     }
 
     @Override
     public void handle(String name, Handler next) {
-        handler = next;
+        handlers.put(name, next);
     }
 }

@@ -30,6 +30,7 @@ import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.SeenBackups;
 import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
+import dev.quorate.server.timeline.TimelineState;
 import dev.quorate.server.timeline.TimelineStatus;
 import dev.quorate.server.timeline.io.TimelineExchange;
 import dev.quorate.server.timeline.io.TimelineFile;
@@ -79,6 +80,7 @@ class BackupScheduleTest {
     private List<Long> others = List.of(2L, 3L);
     private List<Long> removed = List.of();
     private final List<Long> called = new ArrayList<>();
+    private final Map<Long, Bytes> offers = new HashMap<>();
     private Runnable duringWrite = () -> {};
     private Runnable duringCatchUp = () -> {};
     private List<Verdict> verdicts = List.of();
@@ -179,8 +181,9 @@ class BackupScheduleTest {
         @Override
         public CompletionStage<Bytes> call(long memberId, String name, Bytes request, long timeoutNanos) {
             called.add(memberId);
+            offers.put(memberId, request);
             TimelineStatus status = peers.get(memberId);
-            return status != null && name.equals(TimelineExchange.CALL)
+            return status != null && handlers.containsKey(name)
                     ? CompletableFuture.completedFuture(status.encode())
                     : CompletableFuture.failedFuture(
                             new PeerCallException(PeerCallException.Reason.NOT_HANDLED, "404 page not found"));
@@ -550,15 +553,77 @@ class BackupScheduleTest {
     }
 
     @Test
+    void offersItsTimelineToANewMemberWhileTheLocationFails() throws IOException {
+        Files.createFile(work.resolve("backups"));
+        assertNewMemberIsOfferedTheTimeline();
+    }
+
+    @Test
+    void offersItsTimelineToANewMemberWhileTheLocationHangs() {
+        List<Runnable> hung = new ArrayList<>();
+        worker = task -> {
+            if (hung.isEmpty()) {
+                hung.add(task);
+            } else {
+                task.run();
+            }
+        };
+        create();
+        pass(Duration.ZERO); // the check of a follower begins, and never ends
+        assertNewMemberIsOfferedTheTimeline();
+    }
+
+    private void assertNewMemberIsOfferedTheTimeline() {
+        leader = true;
+        pass(Duration.ofMinutes(2));
+        others = List.of(2L, 3L, 4L);
+        pass(Duration.ZERO);
+        assertThat(offers).containsEntry(4L, offer(1, HISTORY));
+    }
+
+    private static Bytes offer(long caller, TimelineState state) {
+        return new ProtoWriter().varint(1, caller).bytes(2, state.encode()).toBytes();
+    }
+
+    @Test
+    void aLeaderWithoutATimelineTakesThatOfItsFollowersWhileTheLocationFails() throws IOException {
+        Files.createFile(work.resolve("backups"));
+        history.set(Ancestry.NONE);
+        leader = true;
+        peers.put(2L, status(0, false));
+        peers.put(3L, TimelineStatus.withoutBackups(HISTORY.forkAt(new Position(1, 5)), false));
+        pass(Duration.ZERO);
+        assertThat(history.get()).as("while a member has given it up").isEqualTo(Ancestry.NONE);
+
+        peers.remove(3L);
+        pass(Duration.ZERO);
+        assertThat(history.get()).isEqualTo(HISTORY);
+    }
+
+    @Test
+    void aFollowerWhoseLocationHangsStillTakesTheTimelineAndTellsItOnlyToItsLeader() {
+        history.set(Ancestry.NONE);
+        List<Runnable> tasks = new ArrayList<>();
+        new TimelineExchange(history, new Cluster(), new Calls(), tasks::add, () -> 9);
+        Objects.requireNonNull(handlers.get(TimelineExchange.CALL)).answer(offer(2, HISTORY));
+        for (long caller : List.of(2L, 3L)) {
+            CompletionStage<Bytes> response = Objects.requireNonNull(handlers.get(TimelineExchange.SHARE_CALL))
+                    .answer(offer(caller, HISTORY));
+            tasks.remove(1).run();
+            assertThat(TimelineStatus.decode(response.toCompletableFuture().join())
+                            .held())
+                    .isEqualTo(caller == 2 ? HISTORY : Ancestry.NONE);
+        }
+        assertThat(history.get()).isEqualTo(HISTORY);
+    }
+
+    @Test
     void adoptsAHistoryOnlyFromItsLeader() {
         Timeline next = new Timeline(new TimelineId(8), 0, HISTORY.forkAt(new Position(1, 5)));
         for (long caller : List.of(3L, 2L)) {
             assertThat(history.get()).isEqualTo(HISTORY);
             Objects.requireNonNull(handlers.get(TimelineExchange.CALL))
-                    .answer(new ProtoWriter()
-                            .varint(1, caller)
-                            .bytes(2, next.encode())
-                            .toBytes())
+                    .answer(offer(caller, next))
                     .toCompletableFuture()
                     .join();
         }

@@ -108,7 +108,7 @@ final class ModelCluster {
         boolean down;
         long clockErrorMillis;
         private @Nullable BackupSchedule schedule;
-        private @Nullable Handler handler;
+        private final Map<String, Handler> handlers = new HashMap<>();
 
         Node(int number, long id, Path data) {
             this.number = number;
@@ -228,12 +228,12 @@ final class ModelCluster {
             return peer.down
                     ? CompletableFuture.failedFuture(
                             new PeerCallException(PeerCallException.Reason.UNREACHABLE, "down"))
-                    : Objects.requireNonNull(peer.handler).answer(request);
+                    : Objects.requireNonNull(peer.handlers.get(name)).answer(request);
         }
 
         @Override
         public void handle(String name, Handler next) {
-            handler = next;
+            handlers.put(name, next);
         }
     }
 }

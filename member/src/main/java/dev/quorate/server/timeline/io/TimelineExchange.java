@@ -26,10 +26,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 
 /**
- * The peer call by which the leader offers its timeline, and learns what its peers hold. {@link Agreement} makes the
+ * The peer calls by which the leader offers its timeline, and learns what its peers hold. {@link Agreement} makes the
  * decision. Members without backups answer too, since {@code quoratectl recover} may run on any of them.
  *
  * <p>Any thread may call any method, and the methods block. The monitor of this object guards all mutable state. It is
@@ -39,6 +40,9 @@ import org.apiguardian.api.API;
 public final class TimelineExchange implements AutoCloseable {
     public static final String CALL = "backup-status";
 
+    /** Like {@link #CALL}, but no member reads the backup location for it. */
+    public static final String SHARE_CALL = "backup-timeline";
+
     private static final long CALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private final TimelineFile file;
@@ -46,7 +50,6 @@ public final class TimelineExchange implements AutoCloseable {
     private final PeerCalls calls;
     private final Executor worker;
     private final LongSupplier random;
-    private final Semaphore answering = new Semaphore(1);
     private Function<TimelineState, TimelineStatus> status = held -> TimelineStatus.withoutBackups(held, false);
     private boolean closed;
 
@@ -68,7 +71,7 @@ public final class TimelineExchange implements AutoCloseable {
     }
 
     /**
-     * Registers the handler of the call.
+     * Registers the handlers of the calls.
      *
      * @param calls not started yet
      * @param worker runs each task on a thread of its own
@@ -80,7 +83,14 @@ public final class TimelineExchange implements AutoCloseable {
         this.calls = calls;
         this.worker = worker;
         this.random = random;
-        calls.handle(CALL, this::respond);
+        handle(CALL, "the backup directory is still being read", request -> {
+            consider(request);
+            return source().apply(held()).encode();
+        });
+        handle(SHARE_CALL, "the timeline is still being written", request -> {
+            TimelineState own = consider(request) ? held() : Ancestry.NONE;
+            return TimelineStatus.withoutBackups(own, false).encode();
+        });
     }
 
     /** Sets the function that adds this member's backups to its responses. It may block. */
@@ -108,32 +118,35 @@ public final class TimelineExchange implements AutoCloseable {
         }
     }
 
-    /** Answers one call at a time, so that a backup directory that hangs blocks only one thread. */
-    private CompletableFuture<Bytes> respond(Bytes request) {
-        if (!answering.tryAcquire()) {
-            return CompletableFuture.failedFuture(
-                    new PeerCallException(Reason.REFUSED, "the backup directory is still being read"));
-        }
-        return CompletableFuture.supplyAsync(
-                        () -> source().apply(consider(request)).encode(), worker)
-                .whenComplete((response, failure) -> answering.release());
+    /** Answers one call of a name at a time, so that a directory that hangs blocks only one thread. */
+    private void handle(String name, String busy, UnaryOperator<Bytes> respond) {
+        Semaphore answering = new Semaphore(1);
+        calls.handle(
+                name,
+                request -> answering.tryAcquire()
+                        ? CompletableFuture.supplyAsync(() -> respond.apply(request), worker)
+                                .whenComplete((response, failure) -> answering.release())
+                        : CompletableFuture.failedFuture(new PeerCallException(Reason.REFUSED, busy)));
     }
 
     private synchronized Function<TimelineState, TimelineStatus> source() {
         return status;
     }
 
-    /** Adopts an offer only from the leader. After a forced recovery, the old cluster's leader may still call. */
-    private synchronized TimelineState consider(Bytes request) {
+    /**
+     * Adopts an offer only from the leader, and returns whether the leader has made it. After a forced recovery, the
+     * old cluster's leader may still call.
+     */
+    private synchronized boolean consider(Bytes request) {
         ProtoReader in = new ProtoReader(request);
-        if (in.next()
-                && in.varint() == cluster.leaderId()
+        boolean fromLeader = in.next() && in.varint() == cluster.leaderId();
+        if (fromLeader
                 && in.next()
                 && TimelineState.decode(in.bytes()) instanceof Timeline offered
                 && offered.continues(held())) {
             adopt(offered);
         }
-        return held();
+        return fromLeader;
     }
 
     private synchronized Timeline adopt(Timeline next) {
@@ -145,12 +158,34 @@ public final class TimelineExchange implements AutoCloseable {
 
     /** Offers the state of this leader to its peers, and returns their responses. */
     public List<TimelineStatus> offer() {
+        return offer(CALL);
+    }
+
+    /**
+     * Passes the timeline on without the backup location, which may fail or hang while members are replaced. A leader
+     * that has joined without one takes that of its followers.
+     */
+    public void share() {
+        List<TimelineStatus> peers = offer(SHARE_CALL);
+        synchronized (this) {
+            for (TimelineStatus peer : peers) {
+                if (held() instanceof Ancestry own
+                        && peer.held() instanceof Timeline known
+                        && known.continues(own)
+                        && peers.stream().map(TimelineStatus::held).allMatch(known::continues)) {
+                    adopt(known);
+                }
+            }
+        }
+    }
+
+    private List<TimelineStatus> offer(String name) {
         Bytes request = new ProtoWriter()
                 .varintAlways(1, cluster.memberId())
                 .bytesAlways(2, held().encode())
                 .toBytes();
         List<CompletableFuture<Bytes>> responses = cluster.otherMembers().stream()
-                .map(member -> calls.call(member, CALL, request, CALL_NANOS_MAX).toCompletableFuture())
+                .map(member -> calls.call(member, name, request, CALL_NANOS_MAX).toCompletableFuture())
                 .toList();
         return responses.stream().map(TimelineExchange::await).toList();
     }
