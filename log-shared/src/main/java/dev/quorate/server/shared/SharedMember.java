@@ -104,6 +104,12 @@ public record SharedMember(Member member, SharedConsensus log) {
             return replica.isSetBack();
         }
 
+        /** A replay passes the original's rows before it reaches the identity of a copy. */
+        @Override
+        public boolean isListed(long id) {
+            return id == self || (!replica.isSetBack() && log.hasWritten(id));
+        }
+
         @Override
         public List<dev.quorate.api.model.Member> callable() {
             return membership.members().stream().filter(one -> one.id() == self).toList();

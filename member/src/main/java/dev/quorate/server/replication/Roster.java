@@ -16,6 +16,11 @@ public interface Roster {
     /** Returns the members that can be asked for their versions and reports, including this one. */
     List<Member> callable();
 
+    /** Returns whether clients get a member in the member list. */
+    default boolean isListed(long id) {
+        return true;
+    }
+
     /** Runs a change of the members, the leader or the cluster version, or fails if operators cannot change those. */
     <T> CompletableFuture<T> administer(Supplier<CompletableFuture<T>> change);
 

@@ -46,7 +46,13 @@ final class ClusterService implements Cluster {
 
     @Override
     public CompletableFuture<MemberListResponse> memberList(boolean linearizable) {
-        return reads.read(linearizable, () -> response(membership.members()), () -> true);
+        return reads.read(linearizable, () -> response(listed()), () -> true);
+    }
+
+    private List<Member> listed() {
+        return membership.members().stream()
+                .filter(one -> roster.isListed(one.id()))
+                .toList();
     }
 
     @Override

@@ -232,6 +232,9 @@ final class SharedEpisodes extends SharedScript {
                 40,
                 "the members are the present instances",
                 () -> all(one -> one.member.membership().members().size() == world.instances.size()));
+        for (SharedInstance one : world.instances) {
+            world.await(15, "each instance lists all living instances", () -> listsAll(one));
+        }
         if (!world.promised) {
             world.clients.forget();
             database.clockOffsetMicros += DAY_MICROS; // past the revisions that were raised without the clock
@@ -636,10 +639,12 @@ final class SharedEpisodes extends SharedScript {
     private void runClone() {
         world.pauseMillis = 300;
         SharedInstance original = any();
+        List<Long> originals = ids();
         SharedInstance copy = world.start();
         copy.connection.clone = database.primary.copy();
-        world.await(
-                45,
+        awaitOnCopy(
+                copy,
+                originals,
                 "a clone drops the instances of the original",
                 () -> copy.serves() && copy.member.membership().members().size() == 1);
         world.require(copy.state.revision > original.state.revision, "a clone begins with a higher revision");

@@ -172,6 +172,8 @@ final class SharedInstance {
                 world.tally.count(SharedEvent.CHORE);
                 world.require(-chore.id() >= termBefore, "no command of a past term is applied", chore, termBefore);
             }
+            world.require(
+                    log.status().appliedIndex() < context.index(), "an index is announced only after it is applied");
             long authBefore = authRevision();
             int size = context.batch().size();
             int bytes = context.batch().sizeBytes();
@@ -317,6 +319,14 @@ final class SharedInstance {
 
     Services services() {
         return member.services();
+    }
+
+    /** Returns the IDs in its answer to a serializable call for the member list. */
+    CompletableFuture<List<Long>> listed() {
+        return services()
+                .cluster()
+                .memberList(false)
+                .thenApply(list -> list.members().stream().map(one -> one.id()).toList());
     }
 
     /** Passes a response on, unless the process has ended. */

@@ -9,8 +9,10 @@ import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.raft.spi.FakeDatabase.Tables;
 import dev.quorate.server.simulation.SharedHistory.State;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** The steps from which the episodes of a {@link SharedSimulation} are made. */
@@ -93,6 +95,27 @@ abstract class SharedScript {
         SharedInstance instance = world.start();
         world.await(20, "a new instance serves", instance::serves);
         return instance;
+    }
+
+    /** Waits for a condition, and checks meanwhile that an instance lists none of the original's instances. */
+    final void awaitOnCopy(SharedInstance copy, List<Long> originals, String rule, BooleanSupplier condition) {
+        world.await(45, rule, () -> {
+            copy.ask(
+                    copy.listed(),
+                    ids -> world.require(
+                            Collections.disjoint(ids, originals),
+                            "a copy names none of the original's instances",
+                            ids));
+            return condition.getAsBoolean();
+        });
+    }
+
+    final boolean listsAll(SharedInstance instance) {
+        return world.get(instance.listed()).containsAll(ids());
+    }
+
+    final List<Long> ids() {
+        return world.instances.stream().map(one -> one.id).toList();
     }
 
     /** Returns the state after a write that must succeed. */

@@ -11,7 +11,9 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 
 /**
@@ -35,6 +37,12 @@ final class Fold {
     final Map<Long, Instance> instances = new TreeMap<>();
     /** The last identities of the database, the current one last. */
     final ArrayDeque<String> identities = new ArrayDeque<>();
+
+    /**
+     * The present instances that have written since the last load and the last new identity. In a copy of the database,
+     * the other ones may belong to the original. It is not stored, affects no entry, and may be read by any thread.
+     */
+    final Set<Long> writers = ConcurrentHashMap.newKeySet();
 
     Position position = Position.ORIGIN;
     long index;
@@ -105,6 +113,9 @@ final class Fold {
                         Math.max(old.sequence, batch.sequence()),
                         progress.row(),
                         progress.clockMicros()));
+        if (instances.containsKey(batch.writer())) {
+            writers.add(batch.writer());
+        }
     }
 
     static int sizeOf(Row row) {
@@ -171,6 +182,7 @@ final class Fold {
             add(LogCommand.JOIN.entry(hello.member()), entries);
         }
         if (changed) {
+            writers.clear();
             identities.add(hello.identity());
             if (identities.size() > IDENTITIES_MAX) {
                 identities.remove();
@@ -183,6 +195,7 @@ final class Fold {
         if (instances.remove(id) == null) {
             return;
         }
+        writers.remove(id);
         add(LogCommand.LEAVE.entry(id), entries);
         if (id == leader) {
             leader = 0;
@@ -247,6 +260,7 @@ final class Fold {
             identities.add(in.bytes().toUtf8());
         }
         instances.clear();
+        writers.clear();
         while (in.hasMore()) {
             instances.put(in.number(), new Instance(in.number(), in.number(), in.number(), in.number(), in.number()));
         }

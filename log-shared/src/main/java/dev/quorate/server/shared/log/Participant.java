@@ -225,7 +225,7 @@ final class Participant implements SnapshotLoader.Host {
         if (isJoined() && phase instanceof Phase.Joining joining) {
             serve(joining.unlogged());
         }
-        publishStatus();
+        publishStatus(fold.index);
         if (isJoined()) {
             ready.complete(null);
             reads.confirm(row(), fold.index);
@@ -283,7 +283,7 @@ final class Participant implements SnapshotLoader.Host {
         }
         replica.resume(fold.quota());
         presence.logQuota();
-        publishStatus();
+        publishStatus(fold.index);
         served.complete(replica.revision());
         served = new CompletableFuture<>();
     }
@@ -541,8 +541,9 @@ final class Participant implements SnapshotLoader.Host {
             presence.seen(fold.leader, now);
         }
         if (!entries.isEmpty()) {
-            publishStatus(); // responses have the term
+            publishStatus(entries.get(0).index() - 1); // responses have the term
             replica.apply(entries, fold.quota());
+            publishStatus(fold.index); // only now, since the check of a token relies on the applied index
         }
         for (Batch batch : batches) {
             presence.seen(batch.writer(), now);
@@ -637,15 +638,15 @@ final class Participant implements SnapshotLoader.Host {
     }
 
     /** An instance that cannot serve reports no leader, which health checks and clients understand. */
-    private void publishStatus() {
+    private void publishStatus(long applied) {
         ConsensusStatus before = status;
         long leader = phase.isActive() && trouble() == null ? fold.leader : 0;
         // With jumps, the reported term must not fall while a reload replays rows of earlier terms.
         long term =
                 phase.isActive() || !attachment.format().hasJumps() ? fold.term : Math.max(fold.term, before.term());
         boolean changed = leader != before.leaderId() || term != before.term();
-        if (changed || fold.index != before.lastIndex()) {
-            status = new ConsensusStatus(self, leader, term, fold.index, fold.index, fold.index);
+        if (changed || applied != before.appliedIndex()) {
+            status = new ConsensusStatus(self, leader, term, applied, applied, applied);
         }
         if (changed) {
             listener.leaderChanged(status);

@@ -128,6 +128,11 @@ public final class SharedConsensus implements Consensus {
         return participant.fold.position;
     }
 
+    /** Returns whether a row of a present instance was folded since the last load and the last new identity. */
+    public boolean hasWritten(long instance) {
+        return participant.fold.writers.contains(instance);
+    }
+
     /**
      * The instance's contact with its database.
      *
