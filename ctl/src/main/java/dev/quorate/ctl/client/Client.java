@@ -9,6 +9,7 @@ import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Maintenance;
+import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
@@ -142,6 +143,11 @@ public final class Client implements AutoCloseable {
     /** Calls the maintenance service. */
     public <A> A maintenance(Function<Maintenance, CompletableFuture<A>> call) {
         return answer(call.apply(services().maintenance()));
+    }
+
+    /** Opens a snapshot. That needs no leader, so {@code NO_LEADER} means a stuck reload, and is not retried. */
+    public SnapshotStream snapshot() {
+        return answer(services().failingWithoutLeader().maintenance().snapshot());
     }
 
     /** Returns the hash of this client's member; see {@link #hashKeys(Kv, Maintenance, long, boolean)}. */

@@ -67,16 +67,16 @@ final class Agreement {
         return !split.isEmpty();
     }
 
-    /** Returns whether two members are in separate clusters. On a database, one may just have joined later. */
+    /** Returns whether two members are in separate clusters. On a database, their lists may just be incomplete. */
     private boolean areSeparate(Source one, Source other) {
         if (one.id() == other.id()) {
             return !row(one, one.id())
                     .map(Member::clientUrls)
                     .equals(row(other, one.id()).map(Member::clientUrls));
         }
-        boolean unknown = row(one, other.id()).isEmpty();
-        boolean unlisted = row(other, one.id()).isEmpty();
-        return findings.database ? unknown && unlisted : unknown || unlisted;
+        boolean unknown = !one.lists(other.id());
+        boolean unlisted = !other.lists(one.id());
+        return findings.database ? unknown && unlisted && one.leader() != other.leader() : unknown || unlisted;
     }
 
     private String choose() {

@@ -13,7 +13,8 @@ final class DatabaseChecks {
 
     static void run(Survey survey, List<Source> sources) {
         Findings findings = survey.findings;
-        new Availability(survey).silent(sources);
+        new Availability(survey)
+                .silent(sources.stream().filter(one -> !one.awaitsDatabase()).toList());
         for (Member member : survey.members.values()) {
             if (member.id() == 0) {
                 findings.unchecked(Check.MEMBERS, member.name(), Source.PROXY);
@@ -26,7 +27,7 @@ final class DatabaseChecks {
                                 : "it has stopped, or its client URL does not lead to it from this machine");
             }
         }
-        boolean fails = sources.stream().anyMatch(one -> one.lacksQuorum() || namesFault(one));
+        boolean fails = sources.stream().anyMatch(one -> one.lacksQuorum() || one.namesFault());
         findings.quorum =
                 sources.stream().anyMatch(Source::reads) ? Quorum.WORKS : fails ? Quorum.MISSING : Quorum.UNKNOWN;
         findings.timedOut = findings.quorum == Quorum.UNKNOWN
@@ -51,7 +52,7 @@ final class DatabaseChecks {
             source.gaps().remove(Check.BACKUP);
             if (source.lacksQuorum()) {
                 survey.explained.add(id);
-                if (!namesFault(source)) {
+                if (!source.namesFault()) {
                     findings.problem(
                             Check.DATABASE,
                             survey.name(id),
@@ -60,10 +61,6 @@ final class DatabaseChecks {
                 }
             }
         });
-    }
-
-    private static boolean namesFault(Source source) {
-        return source.list() != null && ProblemCode.databaseFault(source.list()).isPresent();
     }
 
     private static String condition(Survey survey) {

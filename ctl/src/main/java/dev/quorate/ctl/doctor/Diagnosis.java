@@ -144,7 +144,9 @@ final class Diagnosis {
         long newest = Long.MIN_VALUE;
         for (Source source : sources) {
             StatusResponse status = source.status();
-            boolean speaks = source.given() && (source.silence().isEmpty() || source.isMetricsPort());
+            boolean speaks = source.awaitsDatabase()
+                    ? source.given() || sources.stream().anyMatch(one -> one.lists(source.id()))
+                    : source.given() && (source.silence().isEmpty() || source.isMetricsPort());
             if (source.gaps().containsValue(Source.FOREIGN)) {
                 continue;
             } else if (status != null || (speaks && source.id() != 0)) {
@@ -152,8 +154,8 @@ final class Diagnosis {
                         source.id(),
                         source,
                         (old, next) -> old.gaps().size() <= next.gaps().size() ? old : next);
-            } else if (speaks && source.isMetricsPort()) {
-                // The instance has no member id yet, since it waits for its cluster.
+            } else if (speaks && !source.silence().isEmpty()) {
+                // The instance has no member id yet, since it waits for its cluster, or its metrics are missing.
                 MemberChecks.of(source, now).forEach(one -> findings.problem(source.address(), one));
             }
             // A proxy lists only itself, so the list of any member is preferred.

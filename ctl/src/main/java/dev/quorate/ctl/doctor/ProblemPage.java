@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.io.Console;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 
@@ -55,6 +57,15 @@ public final class ProblemPage {
             }
         }
         throw new ExitException(ExitException.FAILED, error);
+    }
+
+    /** Returns why the first endpoint that responds cannot use its database; empty if it names no such cause. */
+    public static Optional<String> databaseFault(Session session) {
+        try {
+            return ProblemCode.databaseFault(parse(session.page("/problems", "")));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     static List<Problem> parse(String page) throws IOException {

@@ -5,6 +5,7 @@ import dev.quorate.api.model.Member;
 import dev.quorate.api.model.StatusResponse;
 import dev.quorate.api.problem.Blame;
 import dev.quorate.api.problem.Problem;
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.security.CertificateExpiry;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -110,12 +111,29 @@ record Source(
         return list != null && !silence.isEmpty() && !silence.equals(LATE);
     }
 
+    /** Returns whether an instance serves its problems, while its calls wait for the database, as in a reload. */
+    boolean awaitsDatabase() {
+        return silence.equals(LATE) && list != null && isInstance() && (lacksQuorum() || namesFault());
+    }
+
+    boolean lists(long id) {
+        return members.stream().anyMatch(member -> member.id() == id);
+    }
+
+    boolean namesFault() {
+        return list != null && ProblemCode.databaseFault(list).isPresent();
+    }
+
     /**
      * Returns the member id, or 0 if it is unknown. Without a status, the id comes from the metrics, which need no
      * login.
      */
     long id() {
         return status == null ? metrics.memberId() : status.header().memberId();
+    }
+
+    long leader() {
+        return status == null ? 0 : status.leader();
     }
 
     static String plain(String address) {

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Builds the answers of random clusters without problem lists, with a known fault, and expects just that fault. */
 class DiagnosisTest {
     private static final List<String> PEERS = List.of("http://peer:2");
+    private static final String INSTANCE = "quorate_log_info{kind=\"database\"} 1";
     private static final long NOW = 1_800_000_000;
 
     private final long seed = TestSeed.VALUE;
@@ -125,6 +126,52 @@ class DiagnosisTest {
     @ParameterizedTest
     @ValueSource(strings = {"quorate_log_info{kind=\"database\"} 1", "quorate_database_up 1", ""})
     void advisesSnapshotsBeforeInstancesOfTwoPrimariesDiscardTheirData(String metrics) {
+        assertThat(findingsOfTwoStrangers(metrics, 2).problems.keySet())
+                .extracting(Findings.Finding::remedy)
+                .singleElement()
+                .asString()
+                .containsSubsequence("save a snapshot", "one primary");
+    }
+
+    @Test
+    void findsNoSplitBrainInTheIncompleteListsOfInstancesWithOneLeader() {
+        assertThat(findingsOfTwoStrangers(INSTANCE, 1).problems).isEmpty();
+    }
+
+    @Test
+    void namesTheCauseOfAStuckReloadWithoutAStatus() {
+        Problem fault = ProblemCode.DATABASE_UNAVAILABLE.of("commits wait for a standby");
+        String metrics = INSTANCE + "\netcd_server_has_leader 0\netcd_server_id{server_id=\"2\"} 1";
+        assertThat(problemsOf(late(true, metrics, List.of(fault)))).containsExactly(fault.cause());
+        assertThat(problemsOf(late(true, "", List.of(fault)))).containsExactly(fault.cause());
+        assertThat(problemsOf(late(true, metrics, List.of())))
+                .singleElement()
+                .asString()
+                .contains("loading the store");
+        assertThat(problemsOf(late(true, "", null))).containsExactly(Source.LATE);
+
+        Source listed = late(false, metrics, List.of(fault));
+        assertThat(problemsOf(listing(new Member(2, "m2", List.of(), List.of("h1:1"), false), "database"), listed))
+                .containsExactly(fault.cause());
+        assertThat(problemsOf(listing(new Member(1, "m1", List.of(), List.of("h1:1"), false), "database"), listed))
+                .as("an advertised URL that leads to another store")
+                .isEmpty();
+    }
+
+    private static Source late(boolean given, String metrics, @Nullable List<Problem> problems) {
+        Map<Check, String> gaps = new HashMap<>(Map.of(Check.VERSIONS, Source.LATE, Check.QUORUM, Source.LATE));
+        Samples samples = Samples.parse(metrics);
+        return new Source(
+                "h2:1", given, Source.LATE, null, List.of(), null, 0, samples, "", List.of(), gaps, 0, problems);
+    }
+
+    private static Stream<String> problemsOf(Source... sources) {
+        Findings findings = Diagnosis.of(List.of(sources), Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW));
+        return findings.problems.keySet().stream().map(Findings.Finding::text);
+    }
+
+    /** Two instances list only themselves. The first one is a leader. */
+    private static Findings findingsOfTwoStrangers(String metrics, long leaderOfSecond) {
         List<Source> sources = new ArrayList<>();
         for (int id = 1; id <= 2; id++) {
             Member only = new Member(id, "m" + id, List.of(), List.of("http://h" + id + ":1"), false);
@@ -132,7 +179,7 @@ class DiagnosisTest {
                     "h" + id + ":1",
                     true,
                     "",
-                    statusOf(id),
+                    statusOf(id, id == 1 ? 1 : leaderOfSecond),
                     List.of(only),
                     null,
                     0,
@@ -143,12 +190,7 @@ class DiagnosisTest {
                     9,
                     List.of()));
         }
-        Findings findings = Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW));
-        assertThat(findings.problems.keySet())
-                .extracting(Findings.Finding::remedy)
-                .singleElement()
-                .asString()
-                .containsSubsequence("save a snapshot", "one primary");
+        return Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW));
     }
 
     @ParameterizedTest
@@ -383,9 +425,13 @@ class DiagnosisTest {
     }
 
     private static StatusResponse statusOf(long id) {
+        return statusOf(id, 1);
+    }
+
+    private static StatusResponse statusOf(long id, long leader) {
         ResponseHeader header = new ResponseHeader(7, id, 9, 2);
         return new StatusResponse(
-                header, "3.7.1", 1, 1, 1000, 1, 50, 2, 50, List.of(), false, "", new DowngradeInfo(false, ""));
+                header, "3.7.1", 1, 1, 1000, leader, 50, 2, 50, List.of(), false, "", new DowngradeInfo(false, ""));
     }
 
     private static Stream<String> problemsOfAJoin(String name, String silence, Problem problem, long lag) {

@@ -209,8 +209,18 @@ public final class Access implements KeyMemory.Permissions {
         return checked(AuthState::requireAdmin, request);
     }
 
-    /** Opens a snapshot, which requires the role {@code root} or one of the {@link SnapshotLogins}. */
+    /**
+     * Opens a snapshot, which requires the role {@code root} or one of the {@link SnapshotLogins}. A stuck reload fails
+     * it with {@code NO_LEADER}, since a client without a deadline would retry a timeout for ever.
+     */
     public <T> CompletableFuture<T> forSnapshot(Supplier<CompletableFuture<T>> request) {
+        if (isSetBack()) {
+            return control.replication()
+                    .reads()
+                    .confirm()
+                    .exceptionallyCompose(stuck -> CompletableFuture.failedFuture(EtcdError.NO_LEADER.exception()))
+                    .thenCompose(current -> asAdmin(request));
+        }
         return snapshotLogins().userOf(caller.token()) != null ? request.get() : asAdmin(request);
     }
 

@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -254,6 +255,35 @@ class PostgresOperationsIT {
             assertThatThrownBy(() -> watchAsGo(server, answer.replaceAll("(?s).*\"token\":\"([^\"]+).*", "$1")))
                     .as("Go's client reopens only an unavailable watch")
                     .hasMessage("UNAVAILABLE: the token permits only a snapshot; log in again");
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void namesTheCauseOfAStuckReload() throws Exception {
+        try (TestPostgres postgres = TestPostgres.newest();
+                ServerProcess server =
+                        Instances.command(postgres.createDatabase().url(), work).start();
+                TestPostgres standby = postgres.standby(false)) {
+            standby.promote();
+            standby.set("synchronous_standby_names", "absent");
+            standby.stop();
+            call(server, "put", "key", "lost");
+            postgres.stop();
+            standby.startAt(postgres.port());
+            awaitWhileAlive(server.port(), "/problems", "SyncRep");
+
+            String endpoints = "--endpoints=" + server.endpoint();
+            assertThat(ctl(endpoints, "doctor", "--command-timeout=10s").out())
+                    .contains("SyncRep", "has lost")
+                    .doesNotContain("firewall");
+            Path file = work.resolve("stuck.db");
+            for (String flag : List.of("--latest=false", "--latest", ROOT)) {
+                Program save = ctl(endpoints, "snapshot", "save", file.toString(), flag);
+                assertThat(save.exitCode()).as("%s", save).isNotZero();
+                assertThat(save.err()).as(flag).contains("cannot use its database", "SyncRep");
+            }
+            assertThat(file).doesNotExist();
         }
     }
 
