@@ -125,8 +125,10 @@ final class GatewayCall {
             return stream(() ->
                     guarded(new KeepAliveResponses(streamServices().leases(), this::nextMessage, settings.loop())));
         }
-        return message()
-                .thenComposeAsync(
+        CompletableFuture<Bytes> read = message();
+        // There is no reply if the client disconnects before the first response.
+        read.runAfterBothAsync(request.disconnected(), values::release, settings.loop());
+        return read.thenComposeAsync(
                         message -> stream(() -> {
                             counters.received();
                             return open(message);

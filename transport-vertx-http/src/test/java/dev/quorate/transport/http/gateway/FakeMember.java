@@ -3,6 +3,7 @@ package dev.quorate.transport.http.gateway;
 
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.inbound.Elections;
 import dev.quorate.api.inbound.Health;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Leases;
@@ -84,6 +85,8 @@ final class FakeMember implements Watches, WatchStream {
                         none -> auth,
                         "leases",
                         none -> fake(Leases.class, Map.of()),
+                        "elections",
+                        none -> fake(Elections.class, Map.of("observe", arguments -> (Elections.Observation) () -> {})),
                         "watches",
                         none -> this));
         return self[0];

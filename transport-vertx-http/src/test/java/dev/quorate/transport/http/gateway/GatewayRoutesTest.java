@@ -365,6 +365,18 @@ class GatewayRoutesTest {
         assertThat(member.watchesClosed).isOne();
     }
 
+    @Test
+    void releasesTheMessageOfAClientThatDisconnectsBeforeTheFirstResponse() {
+        MemoryShare share = limit(200_000, Duration.ofHours(1), Runnable::run, Runnable::run);
+        HttpRequest request = request("/v3/election/observe", "{\"name\":\"YQ==\"}");
+        serve(request);
+        assertThat(share.usedBytes()).isPositive();
+
+        request.disconnected().complete(null);
+
+        assertThat(share.usedBytes()).isZero();
+    }
+
     private CompletableFuture<? extends Reply> serveRequiringLeader(String path) {
         Map<String, List<String>> headers = Map.of("Grpc-Metadata-Hasleader", List.of("true"));
         return serve(request(path, new SentBody(), headers, Caller.client("", "", "client")));
