@@ -42,7 +42,12 @@ public interface Hold extends AutoCloseable {
     /** Returns whether this is neither closed nor lost. It reads the clock, so it is right after a pause of the JVM. */
     boolean isHeld();
 
-    /** Completes on the executor of the client when this hold is lost. It never completes after a timely close. */
+    /**
+     * Completes on the executor of the client when this hold is lost. It never completes after a timely close.
+     *
+     * <p>Each callback and each {@code toCompletableFuture()} keeps some memory until the hold ends. To poll, call
+     * {@link #isHeld}, or convert the stage once and keep the future.
+     */
     CompletionStage<Void> lost();
 
     /**

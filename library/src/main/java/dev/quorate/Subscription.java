@@ -10,6 +10,9 @@ public interface Subscription extends AutoCloseable {
     /**
      * Returns the end of this subscription. Callbacks run on the executor of the client.
      *
+     * <p>Each callback and each {@code toCompletableFuture()} keeps some memory until the subscription ends. To poll,
+     * convert the stage once and keep the future.
+     *
      * @return completes when the subscription or its client is closed; fails with the cause of any other end, which is
      *     also logged
      */
