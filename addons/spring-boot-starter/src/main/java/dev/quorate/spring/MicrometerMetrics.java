@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 
 /**
  * The metrics of a member as meters, with etcd's names. Registries are bound later, so that the store does not depend
@@ -80,11 +81,27 @@ final class MicrometerMetrics implements Metrics, MeterBinder {
     }
 
     @Override
-    public synchronized void removeGauge(String name, String help, String... labels) {
-        Series series = new Series(name, Tags.of(labels));
-        gauges.remove(series);
-        meters.remove(series);
-        registries.forEach(registry -> registry.find(name).tags(labels).gauges().forEach(registry::remove));
+    public void removeGauge(String name, String help, String... labels) {
+        remove(gauges, new Series(name, Tags.of(labels)));
+    }
+
+    @Override
+    public void removeSeries(String label, Predicate<String> values) {
+        for (Map<Series, ?> kind : List.of(counters, gauges, histograms)) {
+            kind.keySet().stream()
+                    .filter(series -> series.tags().stream()
+                            .anyMatch(tag -> tag.getKey().equals(label) && values.test(tag.getValue())))
+                    .forEach(series -> remove(kind, series));
+        }
+    }
+
+    private void remove(Map<Series, ?> kind, Series series) {
+        kind.remove(series); // outside the monitor, which a registration acquires while it locks the map
+        synchronized (this) {
+            meters.remove(series);
+            registries.forEach(registry ->
+                    registry.find(series.name()).tags(series.tags()).meters().forEach(registry::remove));
+        }
     }
 
     @Override

@@ -345,6 +345,25 @@ class AutoConfigurationTest {
     }
 
     @Test
+    void removesTheSeriesWithALabelValueFromEarlierAndLaterRegistries() {
+        MicrometerMetrics metrics = new MicrometerMetrics();
+        MeterRegistry earlier = new SimpleMeterRegistry();
+        MeterRegistry later = new SimpleMeterRegistry();
+        metrics.bindTo(earlier);
+        metrics.counter("bytes", "", "To", "a");
+        metrics.counter("bytes", "", "To", "b");
+        metrics.gauge("up", "", () -> 1, "To", "a");
+        metrics.histogram("trip_seconds", "", new double[] {1}, "To", "a");
+        metrics.removeSeries("To", "a"::equals);
+        metrics.bindTo(later);
+        for (MeterRegistry registry : new MeterRegistry[] {earlier, later}) {
+            assertThat(registry.getMeters())
+                    .extracting(meter -> meter.getId().getTag("To"))
+                    .containsExactly("b");
+        }
+    }
+
+    @Test
     void keepsBucketsBelowOneSecond() {
         MicrometerMetrics metrics = new MicrometerMetrics();
         MeterRegistry registry = new SimpleMeterRegistry(SimpleConfig.DEFAULT, new MockClock());

@@ -3,6 +3,7 @@ package dev.quorate.api.platform;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 
 /** Records each value in two registries. */
 record BothMetrics(Metrics first, Metrics second) implements Metrics {
@@ -26,6 +27,12 @@ record BothMetrics(Metrics first, Metrics second) implements Metrics {
     public void removeGauge(String name, String help, String... labels) {
         first.removeGauge(name, help, labels);
         second.removeGauge(name, help, labels);
+    }
+
+    @Override
+    public void removeSeries(String label, Predicate<String> values) {
+        first.removeSeries(label, values);
+        second.removeSeries(label, values);
     }
 
     @Override

@@ -2,6 +2,7 @@
 package dev.quorate.api.platform;
 
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 import org.apiguardian.api.API;
 
 /**
@@ -59,6 +60,15 @@ public interface Metrics {
     default void removeGauge(String name, String help, String... labels) {
         gauge(name, help, () -> Double.NaN, labels);
     }
+
+    /**
+     * Removes the counters, gauges and histograms that have a label with certain values, such as the IDs of removed
+     * members. Unless this is overridden, they stay.
+     *
+     * @param label name of the label
+     * @param values selects the values; called only during this call
+     */
+    default void removeSeries(String label, Predicate<String> values) {}
 
     /**
      * Registers a histogram.

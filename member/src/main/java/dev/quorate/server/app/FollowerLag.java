@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Gauge of the committed entries that each follower has not confirmed to the leader. A gauge must not block, and only
- * the Raft thread knows the progress, so the gauge reports the last sample. It is NaN for a removed member, for one
- * that has not answered this leader, and while this member is not the leader. Thread-safe.
+ * the Raft thread knows the progress, so the gauge reports the last sample. It is NaN for a member that has not
+ * answered this leader, and while this member is not the leader. Thread-safe.
  */
 final class FollowerLag {
     static final long INTERVAL_MILLIS = 1000;

@@ -59,9 +59,10 @@ public final class MembershipApplier {
         gauges.registerNew();
     }
 
-    /** Removes all removed members from the transport. */
+    /** Removes all removed members from the transport and the metrics. */
     public void disconnectRemovedMembers() {
         membership.removed().forEach(peers::removePeer);
+        gauges.removeSeriesOfRemovedMembers();
     }
 
     /** Updates peers and gauges after a snapshot has replaced the members. */
@@ -72,7 +73,7 @@ public final class MembershipApplier {
                 peers.addPeer(member.id(), member.peerUrls());
             }
         }
-        membership.removed().forEach(peers::removePeer);
+        disconnectRemovedMembers();
     }
 
     /** Updates the gauge of the cluster version, and returns whether the version was lowered since the last call. */
@@ -135,6 +136,7 @@ public final class MembershipApplier {
                 onRemoved.run();
             } else {
                 peers.removePeer(change.id());
+                gauges.removeSeriesOfRemovedMembers();
             }
         } else if (!own && change instanceof MembershipChange.Add add) {
             peers.addPeer(add.id(), add.member().peerUrls());

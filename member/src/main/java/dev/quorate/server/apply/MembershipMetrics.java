@@ -6,11 +6,12 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.ServerVersion;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
- * Gauges with one label set per known member and per cluster version. Label sets are registered when they first occur
- * and are never removed: the gauge of a removed member or of an old version reports 0. Confined to the apply thread.
+ * Gauges with one label set per known member and per cluster version. Label sets are registered when they first occur.
+ * The gauge of an old version reports 0. Confined to the apply thread.
  */
 final class MembershipMetrics {
     private final Membership membership;
@@ -48,6 +49,15 @@ final class MembershipMetrics {
                     () -> clusterVersion().equals(version) ? 1 : 0,
                     "cluster_version",
                     version);
+        }
+    }
+
+    /** Removes the series of removed members from all metrics. Called after the transport has removed its peers. */
+    void removeSeriesOfRemovedMembers() {
+        registeredMembers.removeIf(membership::isRemoved);
+        for (String label : List.of("To", "From", "Local", "Remote")) {
+            metrics.removeSeries(
+                    label, id -> id.matches("[0-9a-f]{1,16}") && membership.isRemoved(Long.parseUnsignedLong(id, 16)));
         }
     }
 

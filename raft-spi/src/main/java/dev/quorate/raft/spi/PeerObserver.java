@@ -102,4 +102,8 @@ public interface PeerObserver {
     /** Called when a stream to a member was lost, even if the member stays connected through another one. */
     @API(status = API.Status.INTERNAL)
     default void streamLost(long memberId) {}
+
+    /** Called when a member was removed. Events of its connections can still follow. */
+    @API(status = API.Status.INTERNAL)
+    default void removed(long memberId) {}
 }

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Tracks the gauges of a member in a registry that outlives it. A gauge with the id of a former member would report it
@@ -37,6 +39,13 @@ final class MemberGauges implements Metrics {
     public void removeGauge(String name, String help, String... labels) {
         gauges.remove(new Series(name, help, List.of(labels)));
         receiver.removeGauge(name, help, labels);
+    }
+
+    @Override
+    public void removeSeries(String label, Predicate<String> values) {
+        gauges.removeIf(each -> IntStream.range(0, each.labels.size() / 2)
+                .anyMatch(i -> each.labels.get(2 * i).equals(label) && values.test(each.labels.get(2 * i + 1))));
+        receiver.removeSeries(label, values);
     }
 
     @Override

@@ -24,14 +24,19 @@ public final class PeerMetrics implements PeerObserver {
     private final String local;
     private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
 
+    /** Stands for all removed members, so that a late event registers no series again. */
+    private final Peer removed;
+
     public PeerMetrics(Metrics metrics, long memberId, PeerProblems problems) {
         this.problems = problems;
         this.metrics = metrics;
         this.local = Long.toHexString(memberId);
+        this.removed = new Peer(0, Metrics.NONE);
     }
 
     /** Metrics of one other member. */
     private final class Peer {
+        private final Metrics metrics;
         private final String[] to;
         private final String[] from;
         private final Metrics.Counter sent;
@@ -44,7 +49,8 @@ public final class PeerMetrics implements PeerObserver {
         private final AtomicInteger receiving = new AtomicInteger();
         private volatile boolean active;
 
-        Peer(long id) {
+        Peer(long id, Metrics metrics) {
+            this.metrics = metrics;
             String remote = Long.toHexString(id);
             to = new String[] {"To", remote};
             from = new String[] {"From", remote};
@@ -134,7 +140,12 @@ public final class PeerMetrics implements PeerObserver {
 
     private Peer of(long id) {
         Peer known = peers.get(id);
-        return known != null ? known : peers.computeIfAbsent(id, Peer::new);
+        return known != null ? known : peers.computeIfAbsent(id, first -> new Peer(id, metrics));
+    }
+
+    @Override
+    public void removed(long memberId) {
+        peers.put(memberId, removed);
     }
 
     @Override

@@ -39,6 +39,17 @@ class PeerMetricsTest {
     }
 
     @Test
+    void registersNothingForLateEventsOfARemovedMember() {
+        peers.snapshotSendStarted(0xB);
+        peers.removed(0xB);
+        peers.removed(0xC);
+        peers.snapshotSent(0xB, 1, false);
+        peers.sendFailed(0xC);
+        assertThat(metrics.value("etcd_network_snapshot_send_failures b")).isEqualTo(-1);
+        assertThat(metrics.value("etcd_network_peer_sent_failures_total c")).isEqualTo(-1);
+    }
+
+    @Test
     void measuresSnapshots() {
         peers.snapshotSendStarted(0xB);
         assertThat(metrics.value("etcd_network_snapshot_send_inflights_total b"))

@@ -4,6 +4,7 @@ package dev.quorate.transport.http;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.transport.http.metrics.MetricRegistry;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 import org.apiguardian.api.API;
 
 /** Metrics in the text format of Prometheus, with exactly the names of their registration. Thread-safe. */
@@ -41,6 +42,11 @@ public final class PrometheusMetrics implements Metrics {
     @Override
     public void removeGauge(String name, String help, String... labels) {
         receiver.removeGauge(name, help, labels);
+    }
+
+    @Override
+    public void removeSeries(String label, Predicate<String> values) {
+        receiver.removeSeries(label, values);
     }
 
     @Override

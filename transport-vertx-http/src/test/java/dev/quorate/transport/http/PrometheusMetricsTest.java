@@ -43,6 +43,22 @@ class PrometheusMetricsTest {
     }
 
     @Test
+    void removesTheSeriesWithALabelValueFromBothReceivers() {
+        PrometheusMetrics second = new PrometheusMetrics();
+        Metrics both = metrics.and(second);
+        both.counter("peer_bytes", "Bytes.", "To", "a").add(1);
+        both.counter("peer_bytes", "Bytes.", "To", "ab").add(2);
+        both.histogram("peer_seconds", "Times.", new double[] {1}, "To", "\"\\\n");
+        both.gauge("peer_up", "Up.", () -> 3, "From", "b", "To", "a");
+        both.gauge("peer_other", "Other.", () -> 4, "From", "a", "ReplyTo", "a");
+        both.removeSeries("To", List.of("a", "\"\\\n")::contains);
+        for (PrometheusMetrics each : List.of(metrics, second)) {
+            assertThat(each.text().lines().filter(line -> line.startsWith("peer_")))
+                    .containsExactly("peer_bytes{To=\"ab\"} 2", "peer_other{From=\"a\",ReplyTo=\"a\"} 4");
+        }
+    }
+
+    @Test
     void keepsRegisteredNames() {
         metrics.gauge("etcd_server_proposals_applied_total", "A gauge that looks like a counter.", () -> 4);
         metrics.counter("etcd_server_health_success", "A counter that looks like a gauge.")

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** All samples of one metric name. Thread-safe. */
@@ -58,6 +59,10 @@ final class Family {
 
     void remove(Labels labels) {
         samples.remove(labels.text());
+    }
+
+    void removeIf(Predicate<String> labelsText) {
+        samples.keySet().removeIf(labelsText);
     }
 
     Metrics.Histogram histogram(Labels labels, double[] buckets) {

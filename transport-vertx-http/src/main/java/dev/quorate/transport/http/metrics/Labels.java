@@ -3,6 +3,8 @@ package dev.quorate.transport.http.metrics;
 
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -28,6 +30,14 @@ record Labels(List<String> names, String text) {
                 .map(label -> label.getKey() + "=\"" + escape(label.getValue()) + '"')
                 .collect(Collectors.joining(","));
         return new Labels(List.copyOf(sorted.keySet()), text);
+    }
+
+    /** Returns a test of whether a {@link #text} has a label with one of some values. */
+    static Predicate<String> having(String name, Predicate<String> values) {
+        Pattern label = Pattern.compile("(?:^|\",)" + Pattern.quote(name) + "=\"((?:[^\"\\\\]|\\\\.)*+)\"");
+        return text -> label.matcher(text)
+                .results()
+                .anyMatch(found -> values.test(found.group(1).translateEscapes()));
     }
 
     private static String escape(String value) {

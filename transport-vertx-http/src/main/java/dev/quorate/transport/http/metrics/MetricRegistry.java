@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 import org.apiguardian.api.API;
 
 /**
@@ -51,6 +52,12 @@ public final class MetricRegistry implements Metrics {
     @Override
     public void removeGauge(String name, String help, String... labels) {
         family(name, help, Family.Kind.GAUGE).remove(Labels.of(labels));
+    }
+
+    @Override
+    public void removeSeries(String label, Predicate<String> values) {
+        Predicate<String> selected = Labels.having(label, values);
+        families.values().forEach(family -> family.removeIf(selected));
     }
 
     @Override
