@@ -70,6 +70,24 @@ public abstract class DurableStorageEngineContract extends StorageEngineContract
         assertThat(BATCHES.check(engine)).isEqualTo(400);
     }
 
+    /** Some programs open a store for each job. Like revisions, the keys ascend. */
+    @Test
+    @Tag("slow")
+    void addsNoFileForEachRestart() {
+        int restarts = 40;
+        for (int run = 1; run <= restarts; run++) {
+            engine.write(new WriteBatch().put(NumberedBatches.ROWS, bytes("%02d".formatted(run)), bytes("value")), run);
+            engine = reopenIfDurable(engine);
+        }
+        Conditions.await(
+                "fewer files than restarts",
+                () -> Objects.requireNonNull(directory().toFile().list()).length < restarts * 3 / 4);
+        for (int run = 1; run <= restarts; run++) {
+            assertThat(engine.get(NumberedBatches.ROWS, bytes("%02d".formatted(run))))
+                    .isEqualTo(bytes("value"));
+        }
+    }
+
     @Test
     void reportsTheSizeOfItsRowsWithoutCompression() {
         for (int row = 0; row < 100; row++) {
