@@ -8,7 +8,6 @@ import java.util.function.LongSupplier;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.SFChunk;
-import org.h2.mvstore.SingleFileStore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each byte of a commit is written twice, to the journal and to the file. So commits and the steps of a
  * defragmentation become smaller as the disk fills.
  */
-final class ChunkFile extends SingleFileStore {
+final class ChunkFile extends WrapSafeFile {
     /** Sparse chunks are rewritten while less than this share of all chunks is live. */
     private static final int TOTAL_PERCENT = 70;
 

@@ -9,6 +9,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.contract.NumberedBatches;
+import dev.quorate.api.testing.H2Age;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -31,6 +32,7 @@ final class H2CrashTest {
     private static final int CRASHES_OF_ONE_STORE = 12;
 
     private final NumberedBatches batches = new NumberedBatches(1500);
+    private boolean wrapping;
 
     @AfterEach
     void removeDisk() {
@@ -47,6 +49,15 @@ final class H2CrashTest {
     void keepsFlushedBatches() {
         TestSeed.forEach(
                 (CRASHES + CRASHES_OF_ONE_STORE - 1) / CRASHES_OF_ONE_STORE,
+                seed -> assertThat(loss(seed, true)).isEmpty());
+    }
+
+    @Test
+    @Tag("slow")
+    void keepsFlushedBatchesWhileChunkIdsWrap() {
+        wrapping = true;
+        TestSeed.forEach(
+                Math.max(1, CRASHES / CRASHES_OF_ONE_STORE / 2),
                 seed -> assertThat(loss(seed, true)).isEmpty());
     }
 
@@ -134,6 +145,9 @@ final class H2CrashTest {
                 long held;
                 try (StorageEngine engine = H2EngineProvider.open(SCHEME, DIRECTORY, NumberedBatches.BUCKETS, false)) {
                     held = batches.check(engine);
+                    if (wrapping && crash % 3 == 2) {
+                        H2Age.nearWrap(engine, random.nextInt(4));
+                    }
                 }
                 assertThat(read).as("batches that a reader finds").isEqualTo(held);
                 if (held < flushed) {
