@@ -7,6 +7,7 @@ import dev.quorate.Entry;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.WriteBatch;
+import dev.quorate.api.testing.H2Age;
 import dev.quorate.membership.Membership;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.MemberRecords;
@@ -26,12 +27,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Starts with a store in the state that years of use would leave. */
+/** Starts with a store as years of use leave it: it has removed 7,000 members, and H2's chunk IDs are about to wrap. */
 @Tag("slow")
 @Timeout(60)
 class OldAgeTest extends AutopilotInstances {
     private static final List<String> KEYS =
-            IntStream.range(0, 5).mapToObj(i -> "k/" + i).toList();
+            IntStream.range(0, 10).mapToObj(i -> "k/" + i).toList();
 
     private final Set<Long> removed =
             new Random(TestSeed.VALUE).longs(7_000).boxed().collect(Collectors.toSet());
@@ -57,11 +58,18 @@ class OldAgeTest extends AutopilotInstances {
             WriteBatch batch = new WriteBatch();
             removed.forEach(id -> batch.put(Buckets.MEMBERS_REMOVED, MemberRecords.key(id), MemberRecords.REMOVED));
             engine.write(batch, engine.durableMark());
-            engine.flush();
+            H2Age.nearWrap(engine, 2);
+        }
+        for (String key : KEYS) { // each run commits, so the IDs reach those of the live chunks from before the wrap
+            try (EmbeddedMember member = startOld()) {
+                member.client().put(key, "value");
+            }
+        }
+        try (StorageEngine engine = open("old")) {
+            assertThat(H2Age.lastChunkId(engine)).as("the ID after the wrap").isLessThan(1_000);
         }
         Path snapshot = work.resolve("old.db");
         try (EmbeddedMember member = startOld()) {
-            KEYS.forEach(key -> member.client().put(key, "value"));
             save(member, snapshot);
         }
         return snapshot;
