@@ -19,6 +19,9 @@ final class AppendRetries {
     /** Less than the shortest election timeout. */
     private static final int DELAY_TICKS_MAX = 4;
 
+    /** A follower that gets no entries for this long is forgotten, since it may have been removed. */
+    private static final int IDLE_TICKS_MAX = 100;
+
     private record Attempt(long term, long previousIndex, long tick, int delayTicks) {}
 
     private final Map<Long, Attempt> latest = new HashMap<>(); // by follower
@@ -26,6 +29,7 @@ final class AppendRetries {
 
     void tick() {
         now++;
+        latest.values().removeIf(last -> now - last.tick > IDLE_TICKS_MAX);
     }
 
     /** Called for each outgoing message. Returns false for a retry that is too early. The first retry never is. */

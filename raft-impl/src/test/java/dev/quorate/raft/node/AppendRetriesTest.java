@@ -8,6 +8,7 @@ import dev.quorate.raft.spi.MessageType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +66,20 @@ final class AppendRetriesTest {
             cluster.settle();
         }
         assertCaughtUp();
+    }
+
+    @Test
+    void forgetsAFollowerThatGetsNoMoreAppends() {
+        delayAppendsFor(1);
+        Message append = delayed.get(0);
+        AppendRetries retries = new AppendRetries();
+        assertThat(Stream.of(append, append, append).map(retries::admit)).containsExactly(true, true, false);
+
+        for (int i = 0; i < 1000; i++) {
+            retries.tick();
+        }
+
+        assertThat(Stream.of(append, append, append).map(retries::admit)).containsExactly(true, true, false);
     }
 
     @Test
