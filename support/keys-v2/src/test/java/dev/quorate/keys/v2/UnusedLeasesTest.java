@@ -20,12 +20,14 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -46,7 +48,8 @@ class UnusedLeasesTest {
     private final Queue<Callable<?>> heldCalls = new ConcurrentLinkedQueue<>();
     private final List<Object> revoked = new ArrayList<>();
     private volatile String timingOut = "";
-    private final KeySpace keys = new KeySpace(intercepted(), new KeySpaceState(clock::get, new MemoryShare(1 << 30)));
+    private final KeySpaceState state = new KeySpaceState(clock::get, new MemoryShare(1 << 30));
+    private final KeySpace keys = new KeySpace(intercepted(), state);
 
     @AfterEach
     void stop() {
@@ -152,6 +155,39 @@ class UnusedLeasesTest {
         writes.forEach(CompletableFuture::join);
 
         assertLeavesOnlyUsedLeases();
+    }
+
+    /** Each write gets the lowest free id, so a second revocation of an id would hit the lease of another write. */
+    @Test
+    @Tag("slow")
+    void deletesNoKeyIfRevokedIdsAreGrantedAgain() throws Exception {
+        Random random = new Random(1);
+        List<Function<String, CompletableFuture<KeyEvent>>> writes = new ArrayList<>(rewrites());
+        writes.add(path -> keys.create(path, VALUE));
+        writes.add(path -> keys.createInOrder("/d", VALUE));
+        writes.add(path -> keys.delete(path, true, true));
+        writes.add(path -> keys.compareAndDelete(path, SAME));
+        writes.add(path -> keys.set(path, new Content(Bytes.EMPTY, true, HOUR, false)));
+        List<String> paths = List.of("/a", "/b", "/d", "/d/a", "/d/b");
+        for (int i = 0; i < 500; i++) {
+            state.leaseCounter.set(0);
+            Throwable failure = writes.get(random.nextInt(writes.size()))
+                    .apply(paths.get(random.nextInt(paths.size())))
+                    .handle((event, thrown) -> thrown)
+                    .join();
+            if (failure != null) {
+                assertThat(failure).hasCauseInstanceOf(KeyException.class);
+            }
+            List<KeyValue> before = List.copyOf(stored(""));
+            List<Callable<?>> due = new ArrayList<>(heldCalls);
+            due.removeIf(call -> random.nextInt(4) > 0);
+            heldCalls.removeAll(due);
+            for (Callable<?> call : due) {
+                call.call();
+            }
+            assertThat(List.copyOf(stored(""))).isEqualTo(before);
+        }
+        assertThat(revoked.stream().distinct().count()).isLessThan(revoked.size());
     }
 
     @Test
