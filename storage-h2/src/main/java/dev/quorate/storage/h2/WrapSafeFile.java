@@ -5,6 +5,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.stream.StreamSupport;
 import org.h2.mvstore.Chunk;
 import org.h2.mvstore.FileStore;
 import org.h2.mvstore.SFChunk;
@@ -59,6 +60,9 @@ abstract class WrapSafeFile extends SingleFileStore {
     /**
      * Called while the file is opened, when MVStore has chosen its last chunk. Follows the chain beyond skipped IDs,
      * because the header is older if the file has wrapped without this class.
+     *
+     * <p>Returns only the chunks that are not in their place, for MVStore to search. Otherwise it prefers a freed chunk
+     * with the same ID, which a crash can leave at the end of the file.
      */
     @Override
     protected Iterable<SFChunk> getChunksFromLayoutMap() {
@@ -71,6 +75,7 @@ abstract class WrapSafeFile extends SingleFileStore {
             }
             setLastChunk(next);
         }
-        return super.getChunksFromLayoutMap();
+        return StreamSupport.stream(super.getChunksFromLayoutMap().spliterator(), false)
+                .filter(chunk -> readChunkHeaderAndFooter(chunk.block, chunk.id) == null)::iterator;
     }
 }

@@ -192,13 +192,48 @@ final class ChunkIdWrapTest {
         assertWrappedAndSkipped();
     }
 
+    @Test
+    void ignoresAFreedChunkAtTheEndWhoseIdIsUsedAgain() {
+        try (StorageEngine engine = openWithoutTruncation()) {
+            engine.flush();
+            engine.write(new WriteBatch().put(FILLER, KEY, Bytes.wrap(new byte[4 << 20])), 0);
+            engine.flush();
+            engine.write(new WriteBatch().delete(FILLER, KEY), 0);
+            for (int i = 0; i < COMMITS / 4; i++) {
+                engine.write(new WriteBatch(), 0);
+                engine.flush();
+            }
+            H2Age.nearWrap(engine, 3);
+            for (int i = 0; i < COMMITS / 2; i++) {
+                writeColdRow(engine, written);
+                commit(engine);
+                assertWhole();
+            }
+        }
+        assertThat(ids.get(ids.size() - 1)).as("the last of %s", ids).isLessThan(COMMITS);
+    }
+
+    /** MVStore syncs before it truncates the file. This engine leaves each file as a crash between the two does. */
+    private static StorageEngine openWithoutTruncation() {
+        Path file = DIRECTORY.resolve(H2EngineProvider.FILE);
+        WrapSafeFile chunks = new WrapSafeFile(Map.of()) {
+            @Override
+            public void truncate(long size) {
+                // the freed chunks stay at the end
+            }
+        };
+        chunks.open(SCHEME + file.toAbsolutePath(), false, null);
+        return engineOn(new MVStore.Builder().adoptFileStore(chunks), file);
+    }
+
     private static StorageEngine openWithoutCorrections(boolean readOnly) {
         Path file = DIRECTORY.resolve(H2EngineProvider.FILE);
-        MVStore.Builder builder = new MVStore.Builder()
-                .fileName(SCHEME + file.toAbsolutePath())
-                .autoCommitDisabled()
-                .autoCommitBufferSize(0);
-        MVStore store = (readOnly ? builder.readOnly() : builder).open();
+        MVStore.Builder builder = new MVStore.Builder().fileName(SCHEME + file.toAbsolutePath());
+        return engineOn(readOnly ? builder.readOnly() : builder, file);
+    }
+
+    private static StorageEngine engineOn(MVStore.Builder builder, Path file) {
+        MVStore store = builder.autoCommitDisabled().autoCommitBufferSize(0).open();
         store.setRetentionTime(0);
         store.setVersionsToKeep(0);
         return new MvStoreEngine(store, file, BUCKETS, Long.MAX_VALUE);
