@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.io;
 
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.text.FailureText;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ends a command with an exit code and a message.
@@ -35,7 +37,12 @@ public final class ExitException extends RuntimeException {
      * @param message message for the user; if empty, none is printed
      */
     public ExitException(int code, String message) {
-        super(message, null, false, false);
+        this(code, message, null);
+    }
+
+    /** Creates the exception for a failed call, which the message already describes. */
+    public ExitException(int code, String message, @Nullable EtcdException call) {
+        super(message, call, false, false);
         this.code = code;
     }
 

@@ -138,7 +138,7 @@ public final class Session {
         } catch (IllegalArgumentException e) {
             throw new ExitException(ExitException.BAD_CONNECTION, FailureText.of(e));
         } catch (EtcdException e) {
-            throw new ExitException(ExitException.BAD_CONNECTION, ErrorText.of(e));
+            throw new ExitException(ExitException.BAD_CONNECTION, ErrorText.of(e), e);
         }
     }
 

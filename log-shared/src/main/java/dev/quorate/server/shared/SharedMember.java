@@ -96,7 +96,12 @@ public record SharedMember(Member member, SharedConsensus log) {
         @Override
         public boolean holdsLastCopy() {
             // The contact is refreshed only by a timer. An instance that reports a leader again gives ordinary tokens.
-            return !log.contact().up() && log.status().leaderId() == 0 && !replica.isSetBack();
+            return lacksDatabase() && log.status().leaderId() == 0 && !replica.isSetBack();
+        }
+
+        @Override
+        public boolean lacksDatabase() {
+            return !log.contact().up();
         }
 
         @Override

@@ -210,15 +210,16 @@ public final class Access implements KeyMemory.Permissions {
     }
 
     /**
-     * Opens a snapshot, which requires the role {@code root} or one of the {@link SnapshotLogins}. A stuck reload fails
-     * it with {@code NO_LEADER}, since a client without a deadline would retry a timeout for ever.
+     * Opens a snapshot, which requires the role {@code root} or one of the {@link SnapshotLogins}. A client without a
+     * deadline retries a timeout for ever, so a reload that the database holds up fails it with {@code NO_LEADER}.
      */
     public <T> CompletableFuture<T> forSnapshot(Supplier<CompletableFuture<T>> request) {
         if (isSetBack()) {
             return control.replication()
                     .reads()
                     .confirm()
-                    .exceptionallyCompose(stuck -> CompletableFuture.failedFuture(EtcdError.NO_LEADER.exception()))
+                    .exceptionallyCompose(late -> CompletableFuture.failedFuture(
+                            control.replication().roster().lacksDatabase() ? EtcdError.NO_LEADER.exception() : late))
                     .thenCompose(current -> asAdmin(request));
         }
         return snapshotLogins().userOf(caller.token()) != null ? request.get() : asAdmin(request);

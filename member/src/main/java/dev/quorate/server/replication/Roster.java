@@ -37,6 +37,11 @@ public interface Roster {
         return false;
     }
 
+    /** Returns whether this instance cannot use its database. */
+    default boolean lacksDatabase() {
+        return false;
+    }
+
     /** The members of a Raft cluster. */
     record Stored(Membership membership) implements Roster {
         @Override

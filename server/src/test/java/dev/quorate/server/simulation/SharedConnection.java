@@ -40,6 +40,8 @@ final class SharedConnection implements SharedLog {
 
     long cutOffUntil;
     boolean mayHaveSeenLoss;
+    /** Whether each answer has at most one row, and each query takes a second. */
+    boolean trickles;
     /** The time that each append needs to reach the server, beside the usual latency. */
     long appendDelayNanos;
     /** When the last append that has succeeded was sent. */
@@ -111,7 +113,7 @@ final class SharedConnection implements SharedLog {
                 fail(latency(), SharedDatabase.AWAY);
             }
             long delay = late ? world.dice(1 << (5 + world.dice(11))) * MILLI : latency();
-            world.after(delay + (lane == Lane.APPENDS ? appendDelayNanos : 0), () -> {
+            world.after(delay + (lane == Lane.APPENDS ? appendDelayNanos : trickles ? SECOND : 0), () -> {
                 mayHaveSeenLoss |= database.deposed != null;
                 try {
                     server.checked(SharedDatabase.STORE_ID, () -> true);
@@ -161,6 +163,13 @@ final class SharedConnection implements SharedLog {
         });
     }
 
+    private Tail tail(FakeDatabase server, Position known, long appended) {
+        Tail all = server.tail(known, appended);
+        return trickles && !all.rows().isEmpty()
+                ? new Tail(all.server(), all.match(), all.head(), all.rows().subList(0, 1), all.appended())
+                : all;
+    }
+
     private boolean lacksStandby(FakeDatabase server) {
         return server.equals(database.primary) ? database.standby != null : clone == null && !database.deposedCommits;
     }
@@ -172,13 +181,13 @@ final class SharedConnection implements SharedLog {
 
     @Override
     public CompletableFuture<Tail> read(Position known) {
-        return call(Lane.READS, server -> server.tail(known, 0));
+        return call(Lane.READS, server -> tail(server, known, 0));
     }
 
     @Override
     public CompletableFuture<Tail> reread(Position known) {
         database.partStatements++;
-        return call(Lane.CHORES, server -> server.tail(known, 0));
+        return call(Lane.CHORES, server -> tail(server, known, 0));
     }
 
     @Override
@@ -194,7 +203,7 @@ final class SharedConnection implements SharedLog {
             }
             Position parent = SharedDatabase.last(server.tables());
             if (server.insert(identity, known, data) == 0) {
-                call.reply(server.tail(known, 0), () -> {});
+                call.reply(tail(server, known, 0), () -> {});
                 return;
             }
             Position row = SharedDatabase.last(server.tables());
@@ -203,7 +212,7 @@ final class SharedConnection implements SharedLog {
             world.after(Math.max(0, database.stalledUntil - world.nanos()) + latency(), () -> {
                 if (mark(call, identity, row)) {
                     try {
-                        call.reply(server.tail(known, row.row()), () -> {
+                        call.reply(tail(server, known, row.row()), () -> {
                             confirmedBy = server;
                             confirmedNanos = sentNanos;
                         });

@@ -8,6 +8,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.inbound.Maintenance;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.AuthUserAddRequest;
@@ -56,6 +57,11 @@ final class SharedLastCopyTest {
         Operator operator = new Operator(new SharedEpisodes(TestSeed.VALUE, 2).world, false);
         operator.interruptADownload();
         assertThat(operator.tokens).hasSize(1);
+    }
+
+    @Test
+    void endsTheWaitForASnapshotOnlyIfTheDatabaseHoldsUpTheReload() {
+        new Operator(new SharedEpisodes(TestSeed.VALUE, 2).world, false).saveDuringALongReload();
     }
 
     @Test
@@ -229,6 +235,28 @@ final class SharedLastCopyTest {
                         "no other instance knows it");
             }
             return logins;
+        }
+
+        /** A client repeats the call after {@code TIMEOUT}, and {@code snapshot save} ends at {@code NO_LEADER}. */
+        void saveDuringALongReload() {
+            SharedInstance holder = any();
+            killAllBut(holder);
+            world.pauseMillis = 40;
+            awaitSnapshots(1);
+            world.pauseMillis = 0;
+            for (int row = 0; row < 30; row++) {
+                write(holder);
+            }
+            Tables backup = database.primary.backup();
+            write(holder);
+            long row = holder.log.position().row();
+            database.restore(backup);
+            holder.connection.trickles = true;
+            world.await(40, "a snapshot is loaded", () -> holder.log.position().row() < row);
+            Maintenance maintenance = with(holder, "").maintenance();
+            world.require(world.failsWith(EtcdError.TIMEOUT, maintenance.snapshot()), "a slow reload may pass");
+            holder.connection.cutOffUntil = Long.MAX_VALUE;
+            world.require(world.failsWith(EtcdError.NO_LEADER, maintenance.snapshot()), "a stuck reload ends the wait");
         }
 
         void interruptADownload() {
