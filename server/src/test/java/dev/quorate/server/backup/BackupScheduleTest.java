@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.platform.Clock;
@@ -30,7 +29,6 @@ import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.SeenBackups;
 import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
-import dev.quorate.server.timeline.TimelineState;
 import dev.quorate.server.timeline.TimelineStatus;
 import dev.quorate.server.timeline.io.TimelineExchange;
 import dev.quorate.server.timeline.io.TimelineFile;
@@ -183,7 +181,7 @@ class BackupScheduleTest {
             called.add(memberId);
             offers.put(memberId, request);
             TimelineStatus status = peers.get(memberId);
-            return status != null && handlers.containsKey(name)
+            return status != null && name.equals(TimelineExchange.CALL)
                     ? CompletableFuture.completedFuture(status.encode())
                     : CompletableFuture.failedFuture(
                             new PeerCallException(PeerCallException.Reason.NOT_HANDLED, "404 page not found"));
@@ -578,56 +576,7 @@ class BackupScheduleTest {
         pass(Duration.ofMinutes(2));
         others = List.of(2L, 3L, 4L);
         pass(Duration.ZERO);
-        assertThat(offers).containsEntry(4L, offer(1, HISTORY));
-    }
-
-    private static Bytes offer(long caller, TimelineState state) {
-        return new ProtoWriter().varint(1, caller).bytes(2, state.encode()).toBytes();
-    }
-
-    @Test
-    void aLeaderWithoutATimelineTakesThatOfItsFollowersWhileTheLocationFails() throws IOException {
-        Files.createFile(work.resolve("backups"));
-        history.set(Ancestry.NONE);
-        leader = true;
-        peers.put(2L, status(0, false));
-        peers.put(3L, TimelineStatus.withoutBackups(HISTORY.forkAt(new Position(1, 5)), false));
-        pass(Duration.ZERO);
-        assertThat(history.get()).as("while a member has given it up").isEqualTo(Ancestry.NONE);
-
-        peers.remove(3L);
-        pass(Duration.ZERO);
-        assertThat(history.get()).isEqualTo(HISTORY);
-    }
-
-    @Test
-    void aFollowerWhoseLocationHangsStillTakesTheTimelineAndTellsItOnlyToItsLeader() {
-        history.set(Ancestry.NONE);
-        List<Runnable> tasks = new ArrayList<>();
-        new TimelineExchange(history, new Cluster(), new Calls(), tasks::add, () -> 9);
-        Objects.requireNonNull(handlers.get(TimelineExchange.CALL)).answer(offer(2, HISTORY));
-        for (long caller : List.of(2L, 3L)) {
-            CompletionStage<Bytes> response = Objects.requireNonNull(handlers.get(TimelineExchange.SHARE_CALL))
-                    .answer(offer(caller, HISTORY));
-            tasks.remove(1).run();
-            assertThat(TimelineStatus.decode(response.toCompletableFuture().join())
-                            .held())
-                    .isEqualTo(caller == 2 ? HISTORY : Ancestry.NONE);
-        }
-        assertThat(history.get()).isEqualTo(HISTORY);
-    }
-
-    @Test
-    void adoptsAHistoryOnlyFromItsLeader() {
-        Timeline next = new Timeline(new TimelineId(8), 0, HISTORY.forkAt(new Position(1, 5)));
-        for (long caller : List.of(3L, 2L)) {
-            assertThat(history.get()).isEqualTo(HISTORY);
-            Objects.requireNonNull(handlers.get(TimelineExchange.CALL))
-                    .answer(offer(caller, next))
-                    .toCompletableFuture()
-                    .join();
-        }
-        assertThat(history.get()).isEqualTo(next);
+        assertThat(offers).containsEntry(4L, TimelineExchangeTest.offer(1, HISTORY));
     }
 
     @Test
