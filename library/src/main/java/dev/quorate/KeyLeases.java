@@ -89,7 +89,7 @@ final class KeyLeases {
         if (known.isEmpty()) {
             return;
         }
-        if (operation instanceof PutRequest put) {
+        if (operation instanceof PutRequest put && !put.ignoreLease()) {
             check(namespace.add(KeyRange.single(put.key())));
         } else if (operation instanceof DeleteRangeRequest delete) {
             check(namespace.add(delete.range()));

@@ -4,7 +4,6 @@ package dev.quorate;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
-import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
@@ -12,7 +11,6 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.recipe.Receipt;
 import dev.quorate.recipe.Transients;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -64,20 +62,14 @@ final class OnceCall implements AutoCloseable {
 
     Entry update(Bytes key, Function<Optional<Entry>, Bytes> change) {
         Bytes storedKey = context.storedKey(key);
-        Receipt.Outcome outcome = await(() -> receipt.read(key, storedKey));
-        while (!outcome.succeeded()) {
-            List<KeyValue> current = outcome.current();
-            Bytes next = Arguments.present(change.apply(Entry.first(current)), "result of the function");
-            KeyValue read = DefaultQuorate.orAbsent(current, key);
-            outcome = RegisteredKey.update(
-                    context,
-                    read,
-                    next,
-                    put -> await(() -> receipt.swap(put, read.modRevision(), storedKey)),
-                    done -> done.succeeded() && done.value().equals(next));
-        }
-        context.written(Txn.put(key, outcome.value()));
-        return new Entry(key, outcome.value(), outcome.revision());
+        Entry stored = KeyUpdate.run(
+                context,
+                key,
+                change,
+                () -> await(() -> receipt.read(key, storedKey)),
+                (put, revision) -> await(() -> receipt.swap(put, revision, storedKey)));
+        context.written(Txn.put(key, stored.bytes()));
+        return stored;
     }
 
     private <T> T await(Supplier<CompletableFuture<T>> request) {

@@ -106,7 +106,7 @@ public interface Quorate extends AutoCloseable {
     long put(Bytes key, Bytes value);
 
     /**
-     * Stores a value that the store deletes after some time, also if this client is closed. A later write of the key
+     * Stores a value that the store deletes after some time, also if this client is closed. A later put of the key
      * replaces the TTL with its own, or removes it. The key can stay longer, because each new leader of the cluster and
      * each restart may begin the TTL again, or continue it from an earlier checkpoint. A user needs the permissions to
      * read and to write the key.
@@ -188,7 +188,10 @@ public interface Quorate extends AutoCloseable {
      * String, Duration, Function) pass a receipt key}.
      *
      * <p>A key that this client has {@linkplain #register(String, String) registered} stays so, with the new value. Any
-     * other key loses its lease or TTL, as with a put.
+     * other key loses its lease or TTL, as with a put; {@link #updateKeepingTtl(String, Duration, Function)} keeps it.
+     *
+     * <p>After a conflict, the threads of this client take turns at the key, in the order of their arrival. They stop
+     * waiting when no turn has stored a value for a second. So the functions of several calls can still run at once.
      *
      * @param change gets the current entry, if any; runs on this thread, and may throw to leave the key as it is
      * @return the entry that was stored
@@ -200,6 +203,24 @@ public interface Quorate extends AutoCloseable {
 
     /** Like {@link #update(String, Function)}, for bytes. */
     Entry update(Bytes key, Function<Optional<Entry>, Bytes> change);
+
+    /**
+     * Like {@link #update(String, Function)}, but an existing key keeps its lease, so its TTL continues to run, and a
+     * permanent key stays permanent. In contrast, {@code put} and {@code compareAndSet} with a TTL restart it. If the
+     * key expires during the call, the function is called again without an entry, and the key is created anew.
+     *
+     * @param ttlIfNew the {@linkplain #put(String, String, Duration) TTL} of the key if this call creates it
+     */
+    default Entry updateKeepingTtl(String key, Duration ttlIfNew, Function<Optional<Entry>, String> change) {
+        Arguments.present(change, "function");
+        return updateKeepingTtl(
+                Arguments.key(key), ttlIfNew, now -> Arguments.utf8(change.apply(now), "result of the function"));
+    }
+
+    /** Like {@link #updateKeepingTtl(String, Duration, Function)}, for bytes. */
+    default Entry updateKeepingTtl(Bytes key, Duration ttlIfNew, Function<Optional<Entry>, Bytes> change) {
+        throw lacks("updateKeepingTtl");
+    }
 
     /**
      * Like {@link #update(String, Function)}, but retries after a lost response, and is safe to call again. While the

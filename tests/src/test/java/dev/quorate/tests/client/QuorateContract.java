@@ -84,4 +84,11 @@ abstract class QuorateContract {
             super(QuorateContract.this);
         }
     }
+
+    @Nested
+    class Updates extends UpdateCases {
+        Updates() {
+            super(QuorateContract.this);
+        }
+    }
 }
