@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Measures locks, puts and callbacks of Quorate's Java library, beside ZooKeeper with Curator and etcd with jetcd.
+"""Measures locks, puts, callbacks and a counter with Quorate's library, beside Curator on ZooKeeper and jetcd on etcd.
 
   dev/measure/applications --write          all rows, into docs/performance.md; run it on an otherwise idle machine
   dev/measure/applications --warm-up 0 --setups servers --systems quorate zookeeper     only new clusters
@@ -42,6 +42,7 @@ LOADS: dict[str, tuple[int, str, Figure]] = {
     "handover": (900, "hand-overs of one lock", THROUGHPUT),
     "put": (12_000, "puts of 64 threads", THROUGHPUT),
     "callback": (600, "write to callback, p50", P50),
+    "counter": (600, "increments of one counter", THROUGHPUT),
 }
 BENCH = TOP / "dev/measure/bench/target"
 ANSWER_LIMIT = 300  # seconds

@@ -35,6 +35,7 @@ public final class ApplicationLoad {
     private static final int VALUE_BYTES = 256;
     private static final int WRITERS = 64;
     private static final int CONTENDERS = 12;
+    private static final String COUNTER = "/counter";
     private static final ExecutorService THREADS = Executors.newCachedThreadPool();
 
     private record Arrival(long sequence, long nanos) {}
@@ -49,6 +50,7 @@ public final class ApplicationLoad {
     private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
     private final AtomicBoolean locked = new AtomicBoolean();
     private long sequence;
+    private long increments;
 
     private ApplicationLoad(List<Locking> instances) throws Exception {
         this.instances = instances;
@@ -133,12 +135,26 @@ public final class ApplicationLoad {
             case "pass" -> passes(count);
             case "put" -> repeat(WRITERS, count, (thread, number) -> putAnywhere(instance(thread)));
             case "callback" -> callbacks(count);
+            case "counter" ->
+                repeat(WRITERS, count, (thread, number) -> instance(thread).increment(COUNTER));
             default -> throw new IllegalArgumentException("unknown load " + load);
         };
         double rate = count * 1e9 / (System.nanoTime() - start);
+        if (load.equals("counter")) {
+            checkCounter(count);
+        }
         Arrays.sort(nanos);
         return "{\"throughput\": %s, \"p50\": %s, \"p99\": %s}"
                 .formatted(rate, nanos[count / 2] / 1e6, nanos[count * 99 / 100] / 1e6);
+    }
+
+    /** Finds the count by one more increment, because a read of ZooKeeper may be stale. */
+    private void checkCounter(int added) throws Exception {
+        increments += added + 1;
+        long stored = instance(0).increment(COUNTER);
+        if (stored != increments) {
+            throw new IllegalStateException("the counter is " + stored + " after " + increments + " increments");
+        }
     }
 
     private void holdAlone(Callable<AutoCloseable> lock) throws Exception {

@@ -9,17 +9,25 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import org.apache.curator.RetryPolicy;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.atomic.AtomicValue;
+import org.apache.curator.framework.recipes.atomic.DistributedAtomicLong;
 import org.apache.curator.framework.recipes.cache.CuratorCache;
 import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.retry.BoundedExponentialBackoffRetry;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.apache.zookeeper.server.embedded.ZooKeeperServerEmbedded;
 
 /** An instance that uses ZooKeeper through Curator. */
 final class CuratorInstance implements Instance {
+    /** The random pause after a lost increment, which grows from 10 to 500 ms. Curator allows at most 29 retries. */
+    private static final RetryPolicy AFTER_CONFLICT = new BoundedExponentialBackoffRetry(10, 500, 29);
+
     private final CuratorFramework client;
+    private final Map<String, DistributedAtomicLong> counters = new ConcurrentHashMap<>();
     private final Map<String, InterProcessMutex> mutexes = new ConcurrentHashMap<>();
 
     CuratorInstance(int port) throws InterruptedException {
@@ -63,6 +71,17 @@ final class CuratorInstance implements Instance {
     @Override
     public void put(String key, byte[] value) throws Exception {
         client.setData().forPath(key, value);
+    }
+
+    @Override
+    public long increment(String key) throws Exception {
+        DistributedAtomicLong counter =
+                counters.computeIfAbsent(key, path -> new DistributedAtomicLong(client, path, AFTER_CONFLICT));
+        AtomicValue<Long> result;
+        do {
+            result = counter.increment();
+        } while (!result.succeeded());
+        return result.postValue();
     }
 
     @Override

@@ -10,6 +10,9 @@ interface Instance extends Locking {
     /** Overwrites a key that exists. */
     void put(String key, byte[] value) throws Exception;
 
+    /** Adds one to a counter that starts at zero, and retries until that succeeds. Returns the stored count. */
+    long increment(String key) throws Exception;
+
     /** Passes each new value of a key to a callback. Returns when no later write can be missed. */
     void subscribe(String key, Consumer<byte[]> callback) throws Exception;
 }

@@ -3,8 +3,17 @@ package dev.quorate.bench.application;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.KV;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -32,6 +41,29 @@ record JetcdInstance(Client client) implements Instance {
     @Override
     public void put(String key, byte[] value) throws InterruptedException, ExecutionException {
         client.getKVClient().put(bytes(key), ByteSequence.from(value)).get();
+    }
+
+    /** A transaction that loses its comparison returns the current value, which saves the next attempt a read. */
+    @Override
+    public long increment(String key) throws InterruptedException, ExecutionException {
+        KV kv = client.getKVClient();
+        ByteSequence name = bytes(key);
+        List<KeyValue> now = kv.get(name).get().getKvs();
+        while (true) {
+            long revision = now.isEmpty() ? 0 : now.get(0).getModRevision();
+            long count =
+                    now.isEmpty() ? 0 : Long.parseLong(now.get(0).getValue().toString(StandardCharsets.UTF_8));
+            TxnResponse swap = kv.txn()
+                    .If(new Cmp(name, Cmp.Op.EQUAL, CmpTarget.modRevision(revision)))
+                    .Then(Op.put(name, bytes(Long.toString(count + 1)), PutOption.DEFAULT))
+                    .Else(Op.get(name, GetOption.DEFAULT))
+                    .commit()
+                    .get();
+            if (swap.isSucceeded()) {
+                return count + 1;
+            }
+            now = swap.getGetResponses().get(0).getKvs();
+        }
     }
 
     /** Each thread keeps one lease, like a session of etcd's Go client. */

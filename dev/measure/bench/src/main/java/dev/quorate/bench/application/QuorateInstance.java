@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.bench.application;
 
+import dev.quorate.Entry;
 import dev.quorate.Quorate;
 import dev.quorate.api.bytes.Bytes;
 import java.nio.file.Path;
@@ -28,6 +29,16 @@ record QuorateInstance(Quorate store) implements Instance {
     @Override
     public void put(String key, byte[] value) {
         store.put(Bytes.utf8(key), Bytes.copyOf(value));
+    }
+
+    @Override
+    public long increment(String key) {
+        return count(store.update(
+                key, now -> Long.toString(now.map(QuorateInstance::count).orElse(0L) + 1)));
+    }
+
+    private static long count(Entry entry) {
+        return Long.parseLong(entry.text());
     }
 
     @Override
