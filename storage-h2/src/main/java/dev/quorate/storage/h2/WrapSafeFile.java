@@ -75,7 +75,9 @@ abstract class WrapSafeFile extends SingleFileStore {
             }
             setLastChunk(next);
         }
-        return StreamSupport.stream(super.getChunksFromLayoutMap().spliterator(), false)
-                .filter(chunk -> readChunkHeaderAndFooter(chunk.block, chunk.id) == null)::iterator;
+        Iterable<SFChunk> all = super.getChunksFromLayoutMap();
+        return () -> StreamSupport.stream(all.spliterator(), false)
+                .filter(chunk -> readChunkHeaderAndFooter(chunk.block, chunk.id) == null)
+                .iterator();
     }
 }
