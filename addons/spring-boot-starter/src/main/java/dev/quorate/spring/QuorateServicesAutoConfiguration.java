@@ -5,15 +5,20 @@ import dev.quorate.NamedLocks;
 import dev.quorate.Quorate;
 import dev.quorate.Subscription;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -26,14 +31,17 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Adds health reports and a lock registry to the bean {@link Quorate}, also to one of the application. */
 @API(status = API.Status.INTERNAL)
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
-@ConditionalOnSingleCandidate(Quorate.class)
+@ConditionalOnBean(Quorate.class)
 @EnableConfigurationProperties(QuorateProperties.class)
 public final class QuorateServicesAutoConfiguration {
+    private static final Log LOG = LogFactory.getLog(QuorateServicesAutoConfiguration.class);
+
     /** Boot's own condition for this has a different package in each version. */
     private static final String HEALTH_ENABLED =
             "${management.health.quorate.enabled:${management.health.defaults.enabled:true}}";
@@ -44,6 +52,23 @@ public final class QuorateServicesAutoConfiguration {
     @Bean
     static LazyInitializationExcludeFilter quorateEagerSubscriptions() {
         return LazyInitializationExcludeFilter.forBeanTypes(Subscription.class);
+    }
+
+    /** Warns before any bean is created, because a bean that wraps the replaced store fails as a circular reference. */
+    @Bean
+    static BeanFactoryPostProcessor quorateBeanCheck(Environment environment) {
+        return beans -> {
+            List<String> stores = List.of(beans.getBeanNamesForType(Quorate.class, true, false));
+            boolean hasUrl = Stream.of("quorate.url", "quorate.url[0]").anyMatch(environment::containsProperty);
+            if (hasUrl && !stores.isEmpty() && !beans.containsBean("quorateCloser")) {
+                LOG.warn("The starter creates no bean for quorate.url, because the application has the Quorate beans "
+                        + stores + ". To add a namespace or a second store, use @Bean(defaultCandidate = false).");
+            }
+            if (beans.getBeanNamesForType(WithMainStore.class, true, false).length == 0) {
+                LOG.warn("The starter provides no health indicator and no LockRegistry, because none of the Quorate"
+                        + " beans " + stores + " is the main one. Annotate one with @Primary.");
+            }
+        };
     }
 
     @Bean
@@ -80,7 +105,7 @@ public final class QuorateServicesAutoConfiguration {
             if (bean instanceof Quorate store && !store.getClass().getName().contains("$MockitoMock$")) {
                 try {
                     store.services().health().whenNewProcessIsNeeded(broken::complete);
-                } catch (RuntimeException ignored) {
+                } catch (RuntimeException | AssertionError ignored) {
                     // The store is remote, closed or a stub.
                 }
             }
@@ -88,48 +113,52 @@ public final class QuorateServicesAutoConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.integration.support.locks.LockRegistry")
-    static class WithIntegration {
-        @Bean
-        @ConditionalOnMissingBean
-        LockRegistry quorateLockRegistry(Quorate store, QuorateProperties properties) {
-            Duration limit = properties.lockMaxHoldTime();
-            return new QuorateLockRegistry(
-                    limit == null
-                            ? new NamedLocks(store, properties.lockPrefix())
-                            : new NamedLocks(store, properties.lockPrefix(), limit));
+    @ConditionalOnSingleCandidate(Quorate.class)
+    static class WithMainStore {
+        @Configuration(proxyBeanMethods = false)
+        @ConditionalOnClass(name = "org.springframework.integration.support.locks.LockRegistry")
+        static class WithIntegration {
+            @Bean
+            @ConditionalOnMissingBean
+            LockRegistry quorateLockRegistry(Quorate store, QuorateProperties properties) {
+                Duration limit = properties.lockMaxHoldTime();
+                return new QuorateLockRegistry(
+                        limit == null
+                                ? new NamedLocks(store, properties.lockPrefix())
+                                : new NamedLocks(store, properties.lockPrefix(), limit));
+            }
         }
-    }
 
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
-    @ConditionalOnExpression(HEALTH_ENABLED)
-    static class WithHealthOfBoot3 {
-        @Bean
-        @ConditionalOnMissingBean(name = "quorateHealthIndicator")
-        org.springframework.boot.actuate.health.HealthIndicator quorateHealthIndicator(Quorate store) {
-            return () -> HealthProbe.problem(store)
-                    .map(problem -> org.springframework.boot.actuate.health.Health.down()
-                            .withDetail("error", problem))
-                    .orElseGet(org.springframework.boot.actuate.health.Health::up)
-                    .withDetails(HealthProbe.details(store))
-                    .build();
+        @Configuration(proxyBeanMethods = false)
+        @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
+        @ConditionalOnExpression(HEALTH_ENABLED)
+        static class WithHealthOfBoot3 {
+            @Bean
+            @ConditionalOnMissingBean(name = "quorateHealthIndicator")
+            org.springframework.boot.actuate.health.HealthIndicator quorateHealthIndicator(Quorate store) {
+                return () -> HealthProbe.problem(store)
+                        .map(problem -> org.springframework.boot.actuate.health.Health.down()
+                                .withDetail("error", problem))
+                        .orElseGet(org.springframework.boot.actuate.health.Health::up)
+                        .withDetails(HealthProbe.details(store))
+                        .build();
+            }
         }
-    }
 
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
-    @ConditionalOnExpression(HEALTH_ENABLED)
-    static class WithHealthOfBoot4 {
-        @Bean
-        @ConditionalOnMissingBean(name = "quorateHealthIndicator")
-        org.springframework.boot.health.contributor.HealthIndicator quorateHealthIndicator(Quorate store) {
-            return () -> HealthProbe.problem(store)
-                    .map(problem -> org.springframework.boot.health.contributor.Health.down()
-                            .withDetail("error", problem))
-                    .orElseGet(org.springframework.boot.health.contributor.Health::up)
-                    .withDetails(HealthProbe.details(store))
-                    .build();
+        @Configuration(proxyBeanMethods = false)
+        @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
+        @ConditionalOnExpression(HEALTH_ENABLED)
+        static class WithHealthOfBoot4 {
+            @Bean
+            @ConditionalOnMissingBean(name = "quorateHealthIndicator")
+            org.springframework.boot.health.contributor.HealthIndicator quorateHealthIndicator(Quorate store) {
+                return () -> HealthProbe.problem(store)
+                        .map(problem -> org.springframework.boot.health.contributor.Health.down()
+                                .withDetail("error", problem))
+                        .orElseGet(org.springframework.boot.health.contributor.Health::up)
+                        .withDetails(HealthProbe.details(store))
+                        .build();
+            }
         }
     }
 }

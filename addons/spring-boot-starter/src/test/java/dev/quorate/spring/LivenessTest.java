@@ -11,6 +11,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.log.postgres.TestPostgres;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -53,9 +54,13 @@ class LivenessTest {
                 .open();
     }
 
-    private static ConfigurableApplicationContext run(Quorate store) {
+    private static ConfigurableApplicationContext run(Quorate... stores) {
         return application()
-                .initializers(context -> context.getBeanFactory().registerSingleton("store", store))
+                .initializers(context -> {
+                    for (int i = 0; i < stores.length; i++) {
+                        context.getBeanFactory().registerSingleton("store" + i, stores[i]);
+                    }
+                })
                 .run();
     }
 
@@ -109,6 +114,28 @@ class LivenessTest {
             fail(context.getBean(Quorate.class), new NoClassDefFoundError("Could not initialize class A"));
 
             Conditions.await(() -> liveness(context) == LivenessState.BROKEN);
+        }
+    }
+
+    @Test
+    void reportsForEachOfTwoStoresWithoutAPrimary(@TempDir Path data) throws Exception {
+        try (Quorate first = Quorate.open("mem:");
+                Quorate second = open("file:" + data);
+                ConfigurableApplicationContext context = run(first, second)) {
+            fail(second, new NoClassDefFoundError("Could not initialize class A"));
+
+            Conditions.await(() -> liveness(context) == LivenessState.BROKEN);
+        }
+    }
+
+    @Test
+    void startsWithAStubThatThrowsAnAssertionError() {
+        Object stub = Proxy.newProxyInstance(
+                Quorate.class.getClassLoader(), new Class<?>[] {Quorate.class}, (self, method, arguments) -> {
+                    throw new AssertionError("unexpected call of " + method.getName());
+                });
+        try (ConfigurableApplicationContext context = run((Quorate) stub)) {
+            assertThat(liveness(context)).isEqualTo(LivenessState.CORRECT);
         }
     }
 

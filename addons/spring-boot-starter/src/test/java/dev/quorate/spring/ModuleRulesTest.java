@@ -92,7 +92,8 @@ class ModuleRulesTest {
         Path sources = ROOT.resolve("examples/spring-boot/src/main/java/example");
         String example = Files.readString(sources.resolve("ReportJob.java"))
                 + Files.readString(sources.resolve("Application.java"))
-                + Files.readString(Path.of("src/test/java/dev/quorate/spring/GuideTest.java"));
+                + Files.readString(Path.of("src/test/java/dev/quorate/spring/GuideTest.java"))
+                + Files.readString(Path.of("src/test/java/dev/quorate/spring/SecondBeanTest.java"));
         for (Path page : List.of(GUIDE, REFERENCE)) {
             assertThat(find("(?s)```java\n(.*?)```", page))
                     .isNotEmpty()
