@@ -36,6 +36,31 @@ class ExamplesTest {
     }
 
     @Test
+    void rateLimiter() throws Exception {
+        assertEquals(
+                List.of("ada is admitted", "ada is admitted", "ada is rejected", "bob is admitted"),
+                run(RateLimiter.class));
+    }
+
+    @Test
+    void typedFlags() throws Exception {
+        assertEquals(
+                List.of(
+                        "at startup: 20",
+                        "ignoring the malformed flag flags/pool-size",
+                        "after a typo: 10, and again 10",
+                        "after the correction: 30"),
+                run(TypedFlags.class));
+    }
+
+    @Test
+    void shardedWorkMovesOnlyTheShardsOfTheStoppedInstance() throws Exception {
+        assertEquals(
+                List.of("a [3, 7], b [5], c [0, 1, 2, 4, 6]", "a [0, 2, 3, 4, 7], b [1, 5, 6], c []"),
+                run(ShardedWork.class));
+    }
+
+    @Test
     void partitionedWorker() throws Exception {
         assertEquals(
                 List.of("the owners of the partitions: abcabc", "the owners of the partitions: ababab"),
