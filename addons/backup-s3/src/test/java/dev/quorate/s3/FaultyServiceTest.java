@@ -13,6 +13,7 @@ import dev.quorate.api.snapshot.ObjectStore.Item;
 import dev.quorate.api.snapshot.ObjectStore.Page;
 import dev.quorate.api.snapshot.ObjectStore.TransientException;
 import dev.quorate.api.snapshot.ObjectStore.UnreadableException;
+import dev.quorate.api.testing.RefusingPort;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.security.PemTls;
 import java.io.BufferedReader;
@@ -21,7 +22,6 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
@@ -461,9 +461,8 @@ class FaultyServiceTest {
                     .isInstanceOf(TransientException.class)
                     .withMessageContaining("broke off");
         }
-        try (Socket unused = new Socket()) {
-            unused.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            try (ObjectStore refused = new S3Provider().open("s3://bucket" + parameters + unused.getLocalPort())) {
+        try (RefusingPort port = new RefusingPort()) {
+            try (ObjectStore refused = new S3Provider().open("s3://bucket" + parameters + port.number())) {
                 assertThatIOException().isThrownBy(() -> refused.get("a")).isInstanceOf(TransientException.class);
             }
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.testing.RefusingPort;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -64,9 +64,8 @@ class GrpcConnectionTest {
 
     @Test
     void namesTheCauseOfEachFailedAttempt() throws IOException {
-        try (Socket bound = new Socket()) {
-            bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            try (GrpcChannel channel = new GrpcChannel("127.0.0.1:" + bound.getLocalPort(), GrpcSettings.DEFAULTS)) {
+        try (RefusingPort port = new RefusingPort()) {
+            try (GrpcChannel channel = new GrpcChannel("127.0.0.1:" + port.number(), GrpcSettings.DEFAULTS)) {
                 for (int attempt = 0; attempt < 3; attempt++) {
                     assertThatThrownBy(channel.connect()::get)
                             .cause()

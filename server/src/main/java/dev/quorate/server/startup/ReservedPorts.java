@@ -22,7 +22,8 @@ import org.apiguardian.api.API;
 
 /**
  * Ports that are bound but do not listen, from the beginning of a start until their transport takes over. Other
- * programs cannot listen on them meanwhile, and connections are refused, so that no probe takes the member for ready.
+ * programs cannot listen on them meanwhile, and no probe takes the member for ready: Linux refuses a connection, and
+ * macOS drops the attempt, so that the client waits.
  *
  * <p>Socket files are only checked: until the data directory is locked, a file may belong to a running member.
  *

@@ -10,12 +10,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.quorate.Entry;
 import dev.quorate.Quorate;
 import dev.quorate.QuorateException;
+import dev.quorate.api.testing.RefusingPort;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -88,9 +86,8 @@ class QuorateUrlTest {
 
     @Test
     void namesTheEndpointAndTheCauseWithoutAConnection() throws IOException {
-        try (Socket bound = new Socket()) {
-            bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            String url = "http://127.0.0.1:" + bound.getLocalPort();
+        try (RefusingPort port = new RefusingPort()) {
+            String url = "http://127.0.0.1:" + port.number();
             try (Quorate store =
                     Quorate.builder(url).timeLimit(Duration.ofMillis(100)).open()) {
                 for (Runnable call : List.<Runnable>of(

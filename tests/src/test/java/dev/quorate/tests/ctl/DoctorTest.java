@@ -44,6 +44,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Causes each problem in embedded members. {@link RemediesTest} has those whose remedy is a command. */
 @Timeout(300)
@@ -578,6 +580,7 @@ class DoctorTest extends EmbeddedNodes {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX) // has more than one loopback address
     void findsAClientUrlThatIsOnlyRightOnTheHostOfItsMember() {
         String peer = "http://127.0.0.2:" + FreePort.next();
         Node m1 = new Node();

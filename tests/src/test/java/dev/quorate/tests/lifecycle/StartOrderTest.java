@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -99,7 +100,9 @@ class StartOrderTest {
                 .listen(url(port))
                 .launch()) {
             assertThat(member.ready()).isNotDone();
-            assertThatThrownBy(() -> new Socket(LOOPBACK, port).close()).isInstanceOf(ConnectException.class);
+            if (OS.LINUX.isCurrentOs()) { // macOS drops the attempt silently
+                assertThatThrownBy(() -> new Socket(LOOPBACK, port).close()).isInstanceOf(ConnectException.class);
+            }
             assertThatThrownBy(() -> new ServerSocket(port, 1, LOOPBACK).close())
                     .isInstanceOf(BindException.class);
         }
