@@ -4,10 +4,6 @@ package dev.quorate;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.Claim;
 import dev.quorate.recipe.LockQueues;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -24,7 +20,7 @@ final class Locking {
     /** The same from the first lock call of a remote client on, which may have to load classes, connect and log in. */
     private static final long FIRST_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private static final Bytes PROCESS_NAME = Bytes.utf8(ProcessHandle.current().pid() + "@" + hostName());
+    private static final Bytes PROCESS_NAME = Bytes.utf8(ProcessHandle.current().pid() + "@" + HostName.find());
 
     private final Context context;
     private final ClaimScope scope;
@@ -82,17 +78,6 @@ final class Locking {
         }
         var unused = claim.revoked().whenComplete((done, failure) -> scope.close(0));
         return new ClaimHold(claim, scope);
-    }
-
-    private static String hostName() {
-        try {
-            Path ofLinux = Path.of("/proc/sys/kernel/hostname"); // needs no DNS lookup, which may take seconds
-            return Files.isReadable(ofLinux)
-                    ? Files.readString(ofLinux).strip()
-                    : InetAddress.getLocalHost().getHostName();
-        } catch (IOException e) {
-            return "unknown-host";
-        }
     }
 
     private long left(long nanos) {
