@@ -60,6 +60,8 @@ public final class Logging {
         context.getLogger("io.netty").setLevel(Level.WARN);
         // Warns on a machine without a network card, although a random address serves as well for the ids of channels.
         context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
+        // Warns of wrong results on macOS, although Vert.x only creates this DNS client and gets no name to resolve.
+        context.getLogger("io.netty.resolver.dns").setLevel(Level.ERROR);
         context.getLogger("io.grpc").setLevel(Level.WARN);
         // Logs a stack trace for each response to a disconnected client.
         context.getLogger("io.grpc.netty.NettyServerHandler").setLevel(Level.ERROR);
