@@ -27,7 +27,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -128,7 +130,9 @@ public final class DurableFiles {
      * be durable already.
      */
     public static void replace(Path source, Path target) throws IOException {
-        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        retryWhileInUse(
+                source,
+                () -> Files.move(source, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING));
         syncParent(target);
         if (!source.resolveSibling(target.getFileName()).equals(target)) {
             syncParent(source);
@@ -144,15 +148,39 @@ public final class DurableFiles {
     public static boolean renameIfAbsent(Path source, Path target) throws IOException {
         try {
             if (link(source, target)) {
-                Files.delete(source);
+                retryWhileInUse(source, () -> Files.delete(source));
             } else {
-                Files.move(source, target);
+                retryWhileInUse(source, () -> Files.move(source, target));
             }
         } catch (FileAlreadyExistsException e) {
             return false;
         }
         syncParent(target);
         return true;
+    }
+
+    /** A rename or a deletion. */
+    interface Change {
+        void run() throws IOException;
+    }
+
+    /**
+     * Retries for a second on Windows, where a virus scanner keeps a new file open for a moment. The JDK reports that
+     * as denied access, or without a specific exception. An interrupt cuts the pauses short.
+     */
+    static void retryWhileInUse(Path file, Change change) throws IOException {
+        for (int retries = 50; ; retries--) {
+            try {
+                change.run();
+                return;
+            } catch (FileSystemException e) {
+                boolean inUse = e instanceof AccessDeniedException || e.getClass() == FileSystemException.class;
+                if (!inUse || retries == 0 || isPosix(file)) {
+                    throw e;
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+            }
+        }
     }
 
     /** Returns the size of the file system of a directory; 0 if it reports none, as ramfs and some FUSE mounts do. */

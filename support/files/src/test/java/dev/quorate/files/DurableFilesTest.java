@@ -15,8 +15,10 @@ import dev.quorate.api.testing.ObservedFiles;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystem;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -230,5 +233,41 @@ class DurableFilesTest {
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(syncs).hasValue(2);
+    }
+
+    @Test
+    void retriesOnWindowsWhileAFileIsInUse() throws IOException {
+        assertThat(attempts(root("windows"), 2, new AccessDeniedException("file")))
+                .isEqualTo(3);
+        assertThat(attempts(root("windows"), 2, new FileSystemException("file", null, "in use")))
+                .isEqualTo(3);
+    }
+
+    @Test
+    @Tag("slow")
+    void reportsAFileThatStaysInUse() {
+        IOException denied = new AccessDeniedException("file");
+        assertThatThrownBy(() -> attempts(root("windows"), 100, denied)).isSameAs(denied);
+    }
+
+    @Test
+    void reportsOtherFailuresOfARenameAtOnce() throws IOException {
+        IOException missing = new NoSuchFileException("file");
+        assertThatThrownBy(() -> attempts(root("windows"), 1, missing)).isSameAs(missing);
+        IOException denied = new AccessDeniedException("file");
+        try (FileSystem unix = Jimfs.newFileSystem(
+                Configuration.unix().toBuilder().setAttributeViews("posix").build())) {
+            assertThatThrownBy(() -> attempts(unix.getPath("file"), 1, denied)).isSameAs(denied);
+        }
+    }
+
+    private static int attempts(Path file, int failures, IOException failure) throws IOException {
+        AtomicInteger attempts = new AtomicInteger();
+        DurableFiles.retryWhileInUse(file, () -> {
+            if (attempts.incrementAndGet() <= failures) {
+                throw failure;
+            }
+        });
+        return attempts.get();
     }
 }
