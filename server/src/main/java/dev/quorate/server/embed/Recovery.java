@@ -40,7 +40,8 @@ enum Recovery {
     private static final Pattern SHORTAGE = Pattern.compile(
             "(?i)too many open files|out of memory|cannot allocate memory|while (open a file for )?appending");
 
-    private static final Pattern ROCKSDB_SYNC = Pattern.compile("(?i)while f(data)?sync");
+    private static final Pattern ROCKSDB_SYNC =
+            Pattern.compile("(?i)while (f|fdata|m)sync|F_FULLF?SYNC|FlushFileBuffers|FlushViewOfFile");
 
     static boolean isRejoin(@Nullable Throwable failure, boolean autopilot) {
         return autopilot && (failure instanceof MemberRemovedException || RestartException.isIn(failure));
