@@ -51,3 +51,34 @@ jobs:
           key: ci-${{ matrix.stages }}-${{ hashFiles('**/pom.xml', '**/go.sum', 'dev/install-etcd') }}
           restore-keys: ci-${{ matrix.stages }}-
       - run: QUORATE_PACKAGE_JDK="$JAVA_HOME_25_X64" .ci/run ${{ matrix.stages }}
+  macos: # the commands of the README
+    runs-on: macos-15
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: 21, cache: maven}
+      - name: Run a server
+        run: |
+          ./quorated &
+          server=$!
+          trap 'kill "$server"' EXIT
+          until curl -fs http://localhost:2379/readyz; do
+            kill -0 "$server"
+            sleep 2
+          done
+          ./quoratectl put greeting hello
+          ./quoratectl get greeting | grep -x hello
+      - run: mvn -B verify
+      - run: mvn -B -Dquick install
+  windows: # the tests of the library and of its file operations
+    runs-on: windows-2025
+    timeout-minutes: 30
+    defaults:
+      run: {shell: bash}
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: 17, cache: maven}
+      - run: mvn -B -Dquick -pl core-api -am install
+      - run: mvn -B -pl support/files,library verify
