@@ -10,18 +10,9 @@ module dev.quorate.library {
             dev.quorate.proxy;
     exports dev.quorate.guest to
             dev.quorate.server;
-    exports dev.quorate.recipe to
-            dev.quorate.client,
-            dev.quorate.ctl,
-            dev.quorate.discovery,
-            dev.quorate.member,
-            dev.quorate.server,
-            dev.quorate.shaded.client;
-    exports dev.quorate.spi to
-            dev.quorate.api,
-            dev.quorate.client,
-            dev.quorate.server,
-            dev.quorate.shaded.client;
+    // Internal, but used by jars that Surefire leaves on the class path.
+    exports dev.quorate.recipe;
+    exports dev.quorate.spi;
 
     uses dev.quorate.spi.StoreProvider;
 }

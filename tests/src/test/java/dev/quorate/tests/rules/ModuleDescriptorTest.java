@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,6 +26,21 @@ class ModuleDescriptorTest {
     private static final Map<Path, Set<String>> IMPORTS = modules()
             .filter(ModuleDescriptorTest::isLibrary)
             .collect(Collectors.toMap(module -> module, ModuleDescriptorTest::importedPackages));
+
+    /** These belong to the standalone programs. An application can add any other library. */
+    private static final Set<String> STANDALONE = Set.of("ctl", "discovery", "migrate-v2", "proxy", "tracing");
+
+    /** The packages without offered types that are exported to all modules. */
+    private static final Set<String> EXCEPTIONS = Set.of(
+            "dev.quorate.api.memory",
+            "dev.quorate.api.message",
+            "dev.quorate.api.rpc",
+            "dev.quorate.api.text",
+            "dev.quorate.api.url",
+            "dev.quorate.files",
+            "dev.quorate.log",
+            "dev.quorate.recipe",
+            "dev.quorate.spi");
 
     private static Stream<Path> modules() {
         return matches("<module>([^<]+)", read(TOP.resolve("pom.xml"))).stream().map(TOP::resolve);
@@ -64,17 +80,30 @@ class ModuleDescriptorTest {
 
     @ParameterizedTest
     @MethodSource("described")
-    void exportsToEverybodyOnlyThePackagesWithOfferedTypes(Path module) {
-        List<String> offered = sources(module)
-                .map(ModuleDescriptorTest::read)
-                .filter(code -> matches("(?m)^@API\\(\\s*status = ([\\w.]+)", code).stream()
-                        .anyMatch(status -> !status.endsWith("INTERNAL")))
-                .flatMap(code -> matches("(?m)^package ([\\w.]+)", code).stream())
-                .distinct()
-                .toList();
+    void exportsToEverybodyOnlyThePackagesWithOfferedTypesAndTheExceptions(Path module) {
+        Stream<String> exceptions = EXCEPTIONS.stream().filter(name -> Files.exists(packageInfo(module, name)));
         assertThat(directives(module, "exports"))
                 .filteredOn(export -> !export.contains(" to "))
-                .containsExactlyInAnyOrderElementsOf(offered);
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.concat(offeredPackages(module), exceptions).toList());
+    }
+
+    /**
+     * No list of modules reaches a jar without a descriptor reliably: Surefire leaves it on the class path, and its
+     * shaded copy has another name.
+     */
+    @Test
+    void makesAnExceptionOfEachInternalPackageThatAJarWithoutDescriptorNeeds() {
+        List<String> offered =
+                described().flatMap(ModuleDescriptorTest::offeredPackages).toList();
+        Stream<String> needed = IMPORTS.entrySet().stream()
+                .filter(library -> !Files.exists(descriptor(library.getKey())))
+                .filter(library -> !STANDALONE.contains(String.valueOf(library.getKey().getFileName())))
+                .flatMap(library -> library.getValue().stream())
+                .distinct()
+                .filter(name -> !offered.contains(name))
+                .filter(name -> described().anyMatch(module -> Files.exists(packageInfo(module, name))));
+        assertThat(needed).containsExactlyInAnyOrderElementsOf(EXCEPTIONS);
     }
 
     /** The compiler checks this only for a module with a descriptor. An automatic module would fail when it runs. */
@@ -107,6 +136,15 @@ class ModuleDescriptorTest {
         return matches("<artifactId>quorate-([\\w-]+)", read(TOP.resolve("bom/pom.xml")))
                         .contains(String.valueOf(module.getFileName()))
                 && Files.exists(module.resolve(SOURCES));
+    }
+
+    private static Stream<String> offeredPackages(Path module) {
+        return sources(module)
+                .map(ModuleDescriptorTest::read)
+                .filter(code -> matches("(?m)^@API\\(\\s*status = ([\\w.]+)", code).stream()
+                        .anyMatch(status -> !status.endsWith("INTERNAL")))
+                .flatMap(code -> matches("(?m)^package ([\\w.]+)", code).stream())
+                .distinct();
     }
 
     private static Set<String> importedPackages(Path module) {
