@@ -98,7 +98,8 @@ class ModuleDescriptorTest {
                 described().flatMap(ModuleDescriptorTest::offeredPackages).toList();
         Stream<String> needed = IMPORTS.entrySet().stream()
                 .filter(library -> !Files.exists(descriptor(library.getKey())))
-                .filter(library -> !STANDALONE.contains(String.valueOf(library.getKey().getFileName())))
+                .filter(library ->
+                        !STANDALONE.contains(String.valueOf(library.getKey().getFileName())))
                 .flatMap(library -> library.getValue().stream())
                 .distinct()
                 .filter(name -> !offered.contains(name))
