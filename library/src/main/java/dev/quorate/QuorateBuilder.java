@@ -129,7 +129,10 @@ public final class QuorateBuilder {
         return type.cast(manager);
     }
 
-    /** Sets the limit of a call with all its attempts, 10 seconds by default. Waiting for a lock has none. */
+    /**
+     * Sets the limit of a call with all its attempts, 10 seconds by default. Waiting for a lock has none. In an update,
+     * it applies to each read and write, but not to the repetitions after conflicts or the wait for a turn.
+     */
     public QuorateBuilder timeLimit(Duration limit) {
         limitNanos = Math.min(TimeUnit.NANOSECONDS.convert(Arguments.positive(limit, "time limit")), NANOS_MAX);
         return this;
