@@ -16,6 +16,8 @@ public final class Repeats {
 
     private final Map<String, Long> seenMillis = new HashMap<>();
 
+    public Repeats() {}
+
     /** Returns WARN for a failure that has not occurred within the last minute, and DEBUG for a repeated one. */
     public synchronized Level levelOf(String failure) {
         long nowMillis = InstantSource.system().millis();

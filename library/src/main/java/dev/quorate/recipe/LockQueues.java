@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class LockQueues {
     private final Map<Target, Queue> queues = new HashMap<>(); // guarded by this, like the state of each queue
 
+    public LockQueues() {}
+
     /**
      * A lock as its callers name it.
      *

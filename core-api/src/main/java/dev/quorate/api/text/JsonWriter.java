@@ -31,6 +31,8 @@ public final class JsonWriter {
 
     private final StringBuilder out = new StringBuilder(128).append('{');
 
+    public JsonWriter() {}
+
     public JsonWriter number(String name, long unsigned) {
         name(name).append(Long.toUnsignedString(unsigned));
         return this;
