@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 
 /** Limit of every wait. It only ends a test that would hang. */
@@ -206,6 +207,13 @@ export async function openConsole(t, member, hash = '', options = {}) {
   const page = await context.newPage();
   await page.goto(`${member.url}/console/${hash}`);
   return page;
+}
+
+/** Fails if axe-core finds a barrier on the page as it is now. The debugger runs axe-core, so the page keeps its policy. */
+export async function assertAccessible(page) {
+  if (!await page.evaluate(() => 'axe' in globalThis)) await page.evaluate(axe.source);
+  const { violations } = await page.evaluate(() => globalThis.axe.run({ resultTypes: ['violations'] }));
+  assert.deepEqual(violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id} at ${node.target}: ${node.failureSummary}`)), []);
 }
 
 /** Saves NAME.png, if screenshots are wanted. */
