@@ -24,7 +24,8 @@ class RateLimiterTest {
     void admitsAUserAgainAfterTheWindow() throws InterruptedException {
         try (Quorate store = Quorate.open("mem:")) {
             RateLimiter limiter = new RateLimiter(store, 2, Duration.ofSeconds(2));
-            assertTrue(limiter.tryAcquire("ada") && limiter.tryAcquire("ada"));
+            assertTrue(limiter.tryAcquire("ada"));
+            assertTrue(limiter.tryAcquire("ada"));
             while (!limiter.tryAcquire("ada")) {
                 Thread.sleep(50);
             }

@@ -103,7 +103,7 @@ class UpdateTurnsTest implements Scheduler {
     @Tag("slow")
     void aQueueThatStoresNothingIsDissolved() throws InterruptedException {
         List<Thread> waiters = List.of(call("a", KEY), call("b", KEY));
-        nanos += TimeUnit.SECONDS.toNanos(1);
+        nanos = TimeUnit.SECONDS.toNanos(1);
         for (Thread waiter : waiters) {
             waiter.join();
         }
