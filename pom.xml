@@ -87,6 +87,7 @@
     <jna.version>5.19.1</jna.version>
     <jackson.version>2.23.1</jackson.version>
     <jagged.version>1.0.0</jagged.version>
+    <java-diff-utils.version>4.16</java-diff-utils.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jimfs.version>1.3.0</jimfs.version>
     <jline.version>4.6.0</jline.version>
@@ -205,6 +206,7 @@
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version>
         <exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></exclusion></exclusions>
       </dependency>
+      <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId><version>${java-diff-utils.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline-terminal</artifactId><version>${jline.version}</version></dependency>

@@ -10,6 +10,7 @@ import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.kv.KvCommands;
 import dev.quorate.ctl.lease.LeaseCommands;
 import dev.quorate.ctl.line.Command;
+import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.line.Program;
 import dev.quorate.ctl.offline.OfflineCommands;
 import dev.quorate.ctl.recipe.RecipeCommands;
@@ -84,6 +85,9 @@ public final class Programs {
         Command root = new Command(name, "Command-line client for Quorate and etcd")
                 .inheritedFlags(GlobalFlags.all())
                 .hideGlobalFlags();
+        if (name.equals(OWN_NAME)) {
+            root.flags(Flag.bool("version", "print the version"));
+        }
         add(root, "Key-value commands", KvCommands.all());
         return root.addLater(() -> addOthers(root, name));
     }

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 
 /** {@code export}: writes keys to standard output, as lines of JSON or as YAML. */
 final class ExportCommand {
-    static final Flag FORMAT = Flag.string("format", "json", "json (one object per line) or yaml");
+    static final Flag FORMAT =
+            Flag.string("format", "json", "json (one object per line) or yaml").proposing("json", "yaml");
 
     private final Output out;
     private final Json json;

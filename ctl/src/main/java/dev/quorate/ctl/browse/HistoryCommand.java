@@ -3,6 +3,7 @@ package dev.quorate.ctl.browse;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.github.difflib.algorithm.Change;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
@@ -57,6 +58,8 @@ final class HistoryCommand {
                     Prints all uncompacted revisions of a key or a prefix.
 
                     For a key, lines that a revision removed begin with '-', and lines that it added begin with '+'.
+                    If more than 2,000 lines differ, or fewer in a value of over 25,000 lines, a note says so, and all
+                    lines from the first to the last difference follow.
                     A line with binary data is quoted. --prefix does not work through etcd's gRPC proxy.\
                     """)
                 .flags(Flag.bool("prefix", "print one line for each revision that changed keys with this prefix"))
@@ -208,10 +211,33 @@ final class HistoryCommand {
                 && before.get(before.size() - 1 - end).equals(after.get(after.size() - 1 - end))) {
             end++;
         }
-        before.subList(start, before.size() - end).forEach(line -> out.println("  - " + shown(line)));
-        after.subList(start, after.size() - end).forEach(line -> out.println("  + " + shown(line)));
+        printDifference(before.subList(start, before.size() - end), after.subList(start, after.size() - end));
         previous = value.compact();
         found = true;
+    }
+
+    private void printDifference(List<String> before, List<String> after) {
+        if (before.isEmpty() || after.isEmpty()) {
+            printReplacement(before, after);
+            return;
+        }
+        List<Change> changes = LineDiff.changes(before, after);
+        if (changes == null) {
+            out.println("  (too many differences to compare; some of the following lines may be unchanged)");
+            printReplacement(before, after);
+            return;
+        }
+        for (int i = changes.size() - 1; i >= 0; i--) {
+            Change change = changes.get(i);
+            printReplacement(
+                    before.subList(change.startOriginal, change.endOriginal),
+                    after.subList(change.startRevised, change.endRevised));
+        }
+    }
+
+    private void printReplacement(List<String> removed, List<String> added) {
+        removed.forEach(line -> out.println("  - " + shown(line)));
+        added.forEach(line -> out.println("  + " + shown(line)));
     }
 
     /** Returns the lines with one character for each byte, so that invalid UTF-8 is compared exactly. */

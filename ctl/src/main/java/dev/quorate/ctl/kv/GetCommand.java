@@ -29,8 +29,10 @@ final class GetCommand {
         return new Command("get [options] <key> [range_end]", "Reads a key or a range of keys")
                 .flags(
                         Consistency.FLAG,
-                        Flag.string("order", "", "ASCEND or DESCEND (default ASCEND)"),
-                        Flag.string("sort-by", "", "property to sort by: CREATE, KEY, MODIFY, VALUE or VERSION"),
+                        Flag.string("order", "", "ASCEND or DESCEND (default ASCEND)")
+                                .proposing("ASCEND", "DESCEND"),
+                        Flag.string("sort-by", "", "property to sort by: CREATE, KEY, MODIFY, VALUE or VERSION")
+                                .proposing("CREATE", "KEY", "MODIFY", "VALUE", "VERSION"),
                         Flag.number("limit", 0, "maximum number of keys"),
                         Flag.bool("prefix", "read all keys with this prefix"),
                         Flag.bool("from-key", "read all keys greater than or equal to this one, in byte order"),
@@ -48,6 +50,7 @@ final class GetCommand {
 
     private static void run(Arguments arguments, Console console) {
         RangeRequest request = request(arguments);
+        KvCommands.warnOfSurplus(arguments.program(), "get", arguments, console);
         Session session = Session.of(arguments, console);
         Client client = session.timedClient();
         RangeResponse response = arguments.bool("stream") ? joinChunks(client, request) : client.range(request);

@@ -25,11 +25,13 @@ import java.util.regex.Pattern;
 
 /** {@code txn}: reads a transaction from standard input. */
 final class TxnCommand {
+    private final String program;
     private final Console console;
     private final ReadLimit limit;
     private long readBytes;
 
-    private TxnCommand(Console console, ReadLimit limit) {
+    private TxnCommand(String program, Console console, ReadLimit limit) {
+        this.program = program;
         this.console = console;
         this.limit = limit;
     }
@@ -64,7 +66,7 @@ final class TxnCommand {
         Session session = Session.of(arguments, console);
         Client client = session.timedCalls(); // the time for the input does not count
         boolean prompts = arguments.bool("interactive");
-        TxnCommand input = new TxnCommand(console, GlobalFlags.inputLimit(arguments, console));
+        TxnCommand input = new TxnCommand(arguments.program(), console, GlobalFlags.inputLimit(arguments, console));
         List<Compare> compares = new ArrayList<>();
         for (String line : input.part(prompts ? "compares:" : "")) {
             compares.add(compare(line, client));
@@ -130,8 +132,8 @@ final class TxnCommand {
         List<String> rest = words.subList(1, words.size());
         try {
             return switch (words.get(0)) {
-                case "get" -> GetCommand.request(GetCommand.create().parse(rest));
-                case "put" -> PutCommand.request(PutCommand.create().parse(rest), console, limit);
+                case "get" -> GetCommand.request(parse(GetCommand.create(), rest));
+                case "put" -> PutCommand.request(parse(PutCommand.create(), rest), console, limit);
                 case "del" -> DeleteCommand.request(DeleteCommand.create().parse(rest), console);
                 default -> throw new UsageException("unknown request");
             };
@@ -139,6 +141,12 @@ final class TxnCommand {
             console.err().println(FailureText.of(e));
             throw invalid("invalid txn request: " + ByteText.decode(line));
         }
+    }
+
+    private Arguments parse(Command command, List<String> words) {
+        Arguments arguments = command.parse(words);
+        KvCommands.warnOfSurplus(program, command.name(), arguments, console);
+        return arguments;
     }
 
     private static ExitException invalid(String problem) {

@@ -13,6 +13,7 @@ public final class Completion {
     private final Command command;
     private final Arguments known;
     private final Map<String, String> candidates = new TreeMap<>();
+    private boolean atValue;
 
     private Completion(Command command, Arguments known) {
         this.command = command;
@@ -38,7 +39,9 @@ public final class Completion {
             known = command.parse(List.of()); // a flag still lacks its value
         }
         Completion completion = new Completion(command, known);
-        if (word.startsWith("-")) {
+        if (!before.contains("--") && completion.addValues(before, word)) {
+            completion.atValue = true;
+        } else if (word.startsWith("-")) {
             completion.addFlags(word);
         } else if (known.count() == 0) {
             for (Command child : command.shownChildren()) {
@@ -46,6 +49,21 @@ public final class Completion {
             }
         }
         return completion;
+    }
+
+    /** If the last word is the value of a flag, adds the choices of that flag and returns true. */
+    private boolean addValues(List<String> before, String word) {
+        String attached = word.startsWith("-") ? word.substring(0, word.indexOf('=') + 1) : "";
+        int at = before.size() - (before.lastIndexOf("=") == before.size() - 1 ? 2 : 1); // Bash makes "=" a word
+        String name = attached.isEmpty() && at >= 0 ? before.get(at) : attached.replace("=", "");
+        for (Flag flag : command.allFlags().values()) {
+            if (flag.kind() != Flag.Kind.BOOL
+                    && (name.equals("--" + flag.name()) || name.equals("-" + flag.letter()))) {
+                flag.choices().forEach(choice -> add(attached + choice, flag.name(), word.equals("=") ? "" : word));
+                return true;
+            }
+        }
+        return false;
     }
 
     private void addFlags(String word) {
@@ -58,6 +76,11 @@ public final class Completion {
         if (candidate.startsWith(word)) {
             candidates.put(candidate, description);
         }
+    }
+
+    /** Returns whether the last word is the value of a flag. */
+    public boolean atValue() {
+        return atValue;
     }
 
     /** Returns the command whose arguments follow. */

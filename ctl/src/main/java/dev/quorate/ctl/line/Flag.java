@@ -5,6 +5,7 @@ import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.GoText;
 import dev.quorate.ctl.text.Numbers;
 import dev.quorate.ctl.text.Quoted;
+import java.util.List;
 import org.apiguardian.api.API;
 
 /**
@@ -15,9 +16,15 @@ import org.apiguardian.api.API;
  * @param value default value as text
  * @param summary description of the effect
  * @param required whether the command needs the flag
+ * @param choices values that completion proposes
  */
 @API(status = API.Status.INTERNAL)
-public record Flag(String name, char letter, Kind kind, String value, String summary, boolean required) {
+public record Flag(
+        String name, char letter, Kind kind, String value, String summary, boolean required, List<String> choices) {
+    Flag(String name, char letter, Kind kind, String value, String summary, boolean required) {
+        this(name, letter, kind, value, summary, required, List.of());
+    }
+
     /** Types of values. */
     public enum Kind {
         /** True without a value. */
@@ -105,17 +112,22 @@ public record Flag(String name, char letter, Kind kind, String value, String sum
     }
 
     public Flag letter(char shortName) {
-        return new Flag(name, shortName, kind, value, summary, required);
+        return new Flag(name, shortName, kind, value, summary, required, choices);
     }
 
     /** Returns a copy that is true by default. */
     public Flag byDefault() {
-        return new Flag(name, letter, kind, "true", summary, required);
+        return new Flag(name, letter, kind, "true", summary, required, choices);
     }
 
     /** Returns a copy that is required. */
     public Flag mandatory() {
-        return new Flag(name, letter, kind, value, summary, true);
+        return new Flag(name, letter, kind, value, summary, true, choices);
+    }
+
+    /** Returns a copy with the values that completion proposes. */
+    public Flag proposing(String... values) {
+        return new Flag(name, letter, kind, value, summary, required, List.of(values));
     }
 
     /** Checks a value. Throws {@link IllegalArgumentException} with Go's text if it is malformed. */

@@ -121,6 +121,9 @@ public final class Program {
         if (action == null && arguments.count() > 0) { // an empty word, or one after "--"
             return unknown(command, arguments.text(0), console);
         }
+        if (command == root && arguments.isSet("version") && arguments.bool("version")) {
+            return find(List.of("version"), console);
+        }
         if (arguments.bool("help") || action == null) {
             Help.write(command, console.out());
             return 0;
@@ -157,7 +160,7 @@ public final class Program {
     }
 
     /** Fails at every level. Below the first one, etcdctl prints its help and succeeds, which hides the mistake. */
-    private static int unknown(Command group, String word, Console console) {
+    private int unknown(Command group, String word, Console console) {
         console.err()
                 .println("Error: unknown command \"" + word + "\" for \"" + group.path() + "\"" + similar(group, word));
         console.err().println("Run '" + group.path() + " --help' for usage.");
@@ -175,14 +178,34 @@ public final class Program {
         return 0;
     }
 
-    private static String similar(Command group, String word) {
-        StringBuilder names = new StringBuilder();
-        for (Command child : group.shownChildren()) {
-            if (child.name().startsWith(word) || distance(child.name(), word) <= SUGGESTION_DISTANCE_MAX) {
-                names.append('\t').append(child.name()).append('\n');
-            }
+    /** Suggests commands by meaning, or else by spelling. Under etcd's names, only the spelling counts, as in etcd. */
+    private String similar(Command group, String word) {
+        List<String> children =
+                group.shownChildren().stream().map(Command::name).toList();
+        List<String> names = synonyms(word).stream()
+                .filter(name -> root.name().equals("quoratectl") && children.contains(name.split(" ", 2)[0]))
+                .toList();
+        if (names.isEmpty()) {
+            names = children.stream()
+                    .filter(name -> name.startsWith(word) || distance(name, word) <= SUGGESTION_DISTANCE_MAX)
+                    .toList();
         }
-        return names.isEmpty() ? "" : "\n\nDid you mean this?\n" + names;
+        return names.isEmpty() ? "" : "\n\nDid you mean this?\n\t" + String.join("\n\t", names) + "\n";
+    }
+
+    /** Returns the commands, of any group, that do what a word means in other programs. */
+    private static List<String> synonyms(String word) {
+        return switch (word) {
+            case "ls", "list", "dir", "keys" -> List.of("tree", "list");
+            case "cat", "read", "show" -> List.of("get");
+            case "set", "write", "add", "create" -> List.of("put", "add", "grant");
+            case "rm", "del", "delete", "remove" -> List.of("del", "delete", "remove", "revoke");
+            case "cp", "copy", "mv", "rename", "dump", "load" -> List.of("export", "import");
+            case "status", "health" -> List.of("endpoint " + word, "doctor");
+            case "log", "diff" -> List.of("history");
+            case "undo", "revert" -> List.of("rollback");
+            default -> List.of();
+        };
     }
 
     /** Returns the edit distance between two words. */

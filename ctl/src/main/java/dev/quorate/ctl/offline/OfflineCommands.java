@@ -15,6 +15,7 @@ public final class OfflineCommands {
     public static Flag[] globalFlags() {
         return new Flag[] {
             Flag.string("write-out", "simple", "output format: fields, json, protobuf, simple or table")
+                    .proposing("fields", "json", "protobuf", "simple", "table")
                     .letter('w'),
             DataDirs.TIMEOUT
         };

@@ -56,6 +56,7 @@ public final class GlobalFlags {
             Flag.strings("endpoints", "127.0.0.1:2379", "comma-separated server addresses"),
             Flag.bool("debug", "print the client settings"),
             Flag.string("write-out", "simple", "output format: fields, json, protobuf, simple or table")
+                    .proposing("fields", "json", "protobuf", "simple", "table")
                     .letter('w'),
             Flag.bool("hex", "print keys, values and IDs in hexadecimal"),
             Flag.duration("dial-timeout", "2s", "timeout for logging in"),

@@ -68,7 +68,7 @@ public final class CompleteCommand {
         Completion completion = Completion.of(root, line);
         List<String> proposals = new ArrayList<>();
         completion.candidates().forEach((word, description) -> proposals.add(word + "\t" + description));
-        boolean firstArgument = completion.known().count() == 0;
+        boolean firstArgument = completion.known().count() == 0 && !completion.atValue();
         if (proposals.isEmpty()
                 && firstArgument
                 && WITH_KEYS.contains(completion.command().name())) {

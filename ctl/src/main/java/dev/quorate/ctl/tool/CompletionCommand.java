@@ -15,6 +15,7 @@ public final class CompletionCommand {
     private static final String BASH = """
         _%1$s() {
           local IFS=$'\\n' word=${COMP_WORDS[COMP_CWORD]}
+          if [ "$word" = "=" ]; then word=; fi
           COMPREPLY=($(compgen -W "$(%1$s __complete -- "${COMP_WORDS[@]:1:COMP_CWORD}" 2> /dev/null | cut -f 1)" -- "$word"))
         }
         complete -o default -F _%1$s %1$s
