@@ -149,6 +149,10 @@
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>${vertx.version}</version></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-web</artifactId><version>${vertx.version}</version></dependency>
+      <!-- The console. checks/console/package.json names uPlot's version too. -->
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>diff</artifactId><version>5.1.0</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>js-yaml</artifactId><version>4.3.1</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>prismjs</artifactId><version>1.30.0</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></dependency>
 
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><version>${project.version}</version></dependency>

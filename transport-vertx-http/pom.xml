@@ -41,8 +41,6 @@
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <!-- Plots of the console. ConsoleRoutes and checks/console/package.json name the version too. -->
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-raft-spi</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
@@ -68,6 +66,49 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution>
+            <!-- The libraries of the console become its own files, so an application neither gets the WebJars nor can replace them.
+                 dist/pom.xml and the NOTICE of addons/shaded list them too. -->
+            <id>console</id><phase>generate-resources</phase><goals><goal>unpack</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/dev/quorate/transport/http/console</outputDirectory>
+              <overWriteReleases>true</overWriteReleases> <!-- the plugin's markers do not notice another output folder -->
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId><artifactId>diff</artifactId>
+                  <includes>**/lib/index.mjs,**/LICENSE</includes>
+                  <fileMappers>
+                    <mapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper"><pattern>.*mjs</pattern><replacement>diff.js</replacement></mapper>
+                    <mapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper"><pattern>.*/LICENSE</pattern><replacement>licenses/diff/LICENSE</replacement></mapper>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId><artifactId>js-yaml</artifactId>
+                  <includes>**/dist/js-yaml.mjs,**/LICENSE</includes>
+                  <fileMappers>
+                    <mapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper"><pattern>.*mjs</pattern><replacement>js-yaml.js</replacement></mapper>
+                    <mapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper"><pattern>.*/LICENSE</pattern><replacement>licenses/js-yaml/LICENSE</replacement></mapper>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId><artifactId>prismjs</artifactId>
+                  <includes>**/prism-core.min.js,**/prism-json.min.js,**/prism-yaml.min.js,**/prism-properties.min.js,**/LICENSE</includes>
+                  <fileMappers>
+                    <mapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper"><pattern>.*/(.*)\.min\.js</pattern><replacement>$1.js</replacement></mapper>
+                    <mapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper"><pattern>.*/LICENSE</pattern><replacement>licenses/prismjs/LICENSE</replacement></mapper>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId>
+                  <includes>**/uPlot.esm.js,**/uPlot.min.css,**/LICENSE</includes>
+                  <fileMappers>
+                    <mapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper"><pattern>.*\.(js|css)</pattern><replacement>uplot.$1</replacement></mapper>
+                    <mapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper"><pattern>.*/LICENSE</pattern><replacement>licenses/uplot/LICENSE</replacement></mapper>
+                  </fileMappers>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
           <execution>
             <id>declared</id>
             <configuration>

@@ -67,7 +67,6 @@
                   <include>io.perfmark:*</include>
                   <include>io.prometheus:*</include>
                   <include>io.vertx:*</include>
-                  <include>org.webjars.npm:uplot</include>
                 </includes>
               </artifactSet>
               <filters>
@@ -91,10 +90,6 @@
                   <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
                   <includes><include>com/google/rpc/*</include></includes> <!-- the part that gRPC uses -->
                 </filter>
-                <filter>
-                  <artifact>org.webjars.npm:uplot</artifact>
-                  <includes><include>**/uPlot.esm.js</include><include>**/uPlot.min.css</include><include>**/LICENSE</include><include>**/pom.properties</include></includes>
-                </filter>
                 <!-- These have the Apache License 2.0, whose text this module already has under the same name. -->
                 <filter><artifact>com.fasterxml.jackson.core:*</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
                 <filter><artifact>com.google.guava:*</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
@@ -116,8 +111,6 @@
                 <relocation><pattern>io.prometheus</pattern><shadedPattern>dev.quorate.shaded.io.prometheus</shadedPattern></relocation>
                 <relocation><pattern>io.vertx</pattern><shadedPattern>dev.quorate.shaded.io.vertx</shadedPattern></relocation>
                 <relocation><pattern>META-INF/vertx/</pattern><shadedPattern>META-INF/quorate-shaded/vertx/</shadedPattern></relocation>
-                <!-- The web server of an application would publish META-INF/resources. -->
-                <relocation><pattern>META-INF/resources/webjars/</pattern><shadedPattern>META-INF/quorate-shaded/webjars/</shadedPattern></relocation>
                 <!-- Netty derives the name of a native library from the prefix of its package. -->
                 <relocation><pattern>META-INF/native/libnetty</pattern><shadedPattern>META-INF/native/libdev_quorate_shaded_netty</shadedPattern></relocation>
               </relocations>

@@ -25,9 +25,9 @@ import org.w3c.dom.Node;
  * texts of the licenses move from Maven's SBOM to files. Fails if a library names no license.
  */
 final class Inventory {
-    /** The license files of third parties, where MergeJars has put them or where a WebJar has them. */
+    /** The license files of third parties, where MergeJars has put them or where the console has them. */
     private static final Pattern LICENSE_FILE = Pattern.compile(
-            "(?i)META-INF/(?:libraries|resources/webjars)/(?!quorate-)([^/]+?)(?:\\.jar|/[^/]+)/([^/]*(license|notice)[^/]*)");
+            "(?i)(?:META-INF/libraries|.*/console/licenses)/(?!quorate-)([^/]+?)(?:\\.jar)?/([^/]*(license|notice)[^/]*)");
 
     private Inventory() {}
 

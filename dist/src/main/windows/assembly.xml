@@ -32,6 +32,7 @@
       <excludes>
         <exclude>org.rocksdb:rocksdbjni</exclude> <!-- unpacked, in lib/rocksdb -->
         <exclude>com.h2database:h2-mvstore</exclude> <!-- storage-h2 contains it -->
+        <exclude>org.webjars.npm:*</exclude> <!-- the console contains its files -->
       </excludes>
     </dependencySet>
   </dependencySets>

@@ -93,6 +93,13 @@ class ShadedMemberIT {
             assertThat(http(url + "/health?serializable=true", "")).contains("\"health\":\"true\"");
             assertThat(http(url + "/console/", "")).contains("<title>");
             assertThat(http(url + "/console/uplot.js", "")).contains("uPlot as default");
+            assertThat(http(url + "/console/uplot.css", "")).contains(".uplot");
+            assertThat(http(url + "/console/diff.js", "")).contains("diffArrays");
+            assertThat(http(url + "/console/js-yaml.js", "")).contains("loadAll");
+            assertThat(http(url + "/console/prism-core.js", "")).contains("tokenize");
+            for (String language : new String[] {"json", "yaml", "properties"}) {
+                assertThat(http(url + "/console/prism-" + language + ".js", "")).contains("languages." + language);
+            }
             assertThat(http(metricsUrl + "/metrics", "")).contains("etcd_mvcc_put_total 1", "jvm_memory_used_bytes");
         }
     }

@@ -37,6 +37,9 @@ class ConsoleRoutesTest {
         "app.js?v=1, text/javascript; charset=utf-8, import",
         "style.css, text/css; charset=utf-8, body",
         "icon.svg, image/svg+xml, <svg",
+        "diff.js, text/javascript; charset=utf-8, diffArrays",
+        "js-yaml.js, text/javascript; charset=utf-8, loadAll",
+        "prism-core.js, text/javascript; charset=utf-8, tokenize",
         "uplot.js, text/javascript; charset=utf-8, uPlot as default",
         "uplot.css, text/css; charset=utf-8, .uplot"
     })
@@ -53,6 +56,15 @@ class ConsoleRoutesTest {
         assertThat(page.headers().get("Content-Security-Policy"))
                 .contains("default-src 'none'", "script-src 'self';", "connect-src 'self';", "frame-ancestors 'none'")
                 .doesNotContain("unsafe", "*");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"diff", "js-yaml", "prismjs", "uplot"})
+    void containsTheLicenseOfALibraryButNotItsWebJar(String library) {
+        assertThat(ConsoleRoutes.class.getResource("licenses/" + library + "/LICENSE"))
+                .isNotNull();
+        assertThat(ConsoleRoutes.class.getResource("/META-INF/resources/webjars/" + library))
+                .isNull();
     }
 
     @Test
@@ -82,7 +94,7 @@ class ConsoleRoutesTest {
                 "%2e%2e/console/app.js",
                 "..%2fconsole%2fapp.js",
                 "..%5cconsole%5capp.js",
-                "META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.min.css"
+                "licenses/uplot/LICENSE"
             })
     void servesNothingElse(String name) {
         assertThat(serve("GET", "/console/" + name)).isEqualTo(Page.error(404, "404 page not found"));

@@ -39,9 +39,6 @@ public final class ConsoleRoutes implements RouteSet {
             "svg", "image/svg+xml");
 
     private static final String OWN_FILES = ConsoleRoutes.class.getPackageName().replace('.', '/') + "/";
-    private static final String UPLOT = "META-INF/resources/webjars/uplot/1.6.30/dist/";
-    private static final Map<String, String> LIBRARIES =
-            Map.of("uplot.js", UPLOT + "uPlot.esm.js", "uplot.css", UPLOT + "uPlot.min.css");
 
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
@@ -98,8 +95,7 @@ public final class ConsoleRoutes implements RouteSet {
     }
 
     private Page load(String name, String type) {
-        String resource = LIBRARIES.getOrDefault(name, OWN_FILES + name);
-        try (InputStream file = ConsoleRoutes.class.getClassLoader().getResourceAsStream(resource)) {
+        try (InputStream file = ConsoleRoutes.class.getClassLoader().getResourceAsStream(OWN_FILES + name)) {
             if (file == null) {
                 return MISSING;
             }
