@@ -1,12 +1,16 @@
 // Values as text, JSON or hex, and the difference between two of them.
 
 import { display, hex, invisibleIn, isBinary, textOf } from "./bytes.js";
+import { diffArrays } from "./diff.js";
 import { button, fill, h } from "./dom.js";
+import { note } from "./parts.js";
 
 /** @typedef {"Text" | "JSON" | "Hex"} Format */
 
 const SHOWN_CHARACTERS = 50_000;
-const DIFF_CELLS_MAX = 4_000_000;
+const DIFF_EDITS_MAX = 1000;
+const DIFF_COMPARISONS_MAX = 10_000_000;
+const DIFF_CHARACTERS_MAX = 1000;
 const DIFF_LINES_MAX = 500;
 const CONTEXT_LINES = 2;
 
@@ -64,52 +68,75 @@ export function valueView(bytes, format) {
   if (text.length > SHOWN_CHARACTERS) view.append("\n", button("Show the rest", () => fill(view, text)));
   const exact = textOf(bytes);
   const invisible = invisibleIn(exact ?? "");
-  const note = exact === undefined ? "This is not UTF-8: \\xNN stands for a byte." : invisible && `Invisible characters: ${invisible}. Hex shows where.`;
-  return h("div", {}, view, format !== "Hex" && note !== "" && h("p", { class: "muted" }, note));
+  const remark = exact === undefined ? "This is not UTF-8: \\xNN stands for a byte." : invisible && `Invisible characters: ${invisible}. Hex shows where.`;
+  return h("div", {}, view, format !== "Hex" && remark !== "" && note(remark));
 }
 
 /**
- * Returns the lines of both texts, each after "-", "+" or " ". Finds the longest common subsequence between the
- * first and the last difference, unless that part is too large.
+ * Returns the runs of equal, removed and added lines, or undefined if finding them would take too long.
  * @param {string[]} before
  * @param {string[]} after
  */
 function diffLines(before, after) {
   const shorter = Math.min(before.length, after.length);
-  let head = 0;
-  let tail = 0;
+  let [head, tail, comparisons] = [0, 0, 0];
   while (head < shorter && before[head] === after[head]) head++;
   while (head + tail < shorter && before.at(-1 - tail) === after.at(-1 - tail)) tail++;
   const [a, b] = [before, after].map((lines) => lines.slice(head, lines.length - tail));
-  const common = a.length * b.length > DIFF_CELLS_MAX ? [] : a.map(() => new Uint16Array(b.length));
-  const at = (/** @type {number} */ i, /** @type {number} */ j) => common[i]?.[j] ?? 0;
-  for (let i = common.length - 1; i >= 0; i--) {
-    for (let j = b.length - 1; j >= 0; j--) common[i][j] = a[i] === b[j] ? at(i + 1, j + 1) + 1 : Math.max(at(i + 1, j), at(i, j + 1));
-  }
-  const lines = before.slice(0, head).map((line) => ` ${line}`);
-  for (let i = 0, j = 0; i < a.length || j < b.length; ) {
-    if (a[i] === b[j]) lines.push(` ${(j++, a[i++])}`);
-    else if (j === b.length || (i < a.length && at(i + 1, j) >= at(i, j + 1))) lines.push(`-${a[i++]}`);
-    else lines.push(`+${b[j++]}`);
-  }
-  return lines.concat(before.slice(before.length - tail).map((line) => ` ${line}`));
+  const kept = new Set(a);
+  /** @type {ReturnType<typeof diffArrays>} */
+  const runs = b.some((line) => kept.has(line))
+    ? diffArrays(a, b, { maxEditLength: DIFF_EDITS_MAX, comparator: (left, right) => ++comparisons <= DIFF_COMPARISONS_MAX && left === right })
+    : [{ removed: true, value: a }, { added: true, value: b }];
+  if (!runs || comparisons > DIFF_COMPARISONS_MAX) return undefined;
+  return [{ value: before.slice(0, head) }, ...runs, { value: before.slice(before.length - tail) }];
 }
 
 /**
- * Shows the lines that differ between two values, with a few around them.
+ * Shortens a long line to the part in which it begins to differ from another.
+ * @param {string} line
+ * @param {string} [other]
+ */
+function excerpt(line, other = "") {
+  if (line.length <= DIFF_CHARACTERS_MAX) return line;
+  let equal = 0;
+  while (equal < line.length && line[equal] === other[equal]) equal++;
+  const start = Math.max(0, equal - DIFF_CHARACTERS_MAX / 10);
+  const end = start + DIFF_CHARACTERS_MAX;
+  return (start ? "…" : "") + line.slice(start, end) + (end < line.length ? "…" : "");
+}
+
+/**
+ * Shows the lines that differ between two values, with a few around them. Says what it leaves out.
  * @param {Uint8Array} before
  * @param {Uint8Array} after
- * @param {Format} format
+ * @param {Format} [format] by default the one that suits both. If it hides the difference, a more exact one is used.
+ * @returns {HTMLElement}
  */
-export function diffView(before, after, format) {
-  const lines = diffLines(render(before, format).split("\n"), render(after, format).split("\n"));
-  const near = lines.map((_, i) => lines.slice(Math.max(0, i - CONTEXT_LINES), i + CONTEXT_LINES + 1).some((line) => line[0] !== " "));
-  if (!near.includes(true)) return h("p", { class: "muted" }, `No difference as ${format}.`);
-  const shown = lines.flatMap((line, i) => (near[i] ? [line] : near[i - 1] ? [" …"] : []));
-  const rows = shown.slice(0, DIFF_LINES_MAX).map((line) => {
-    const text = line.length > SHOWN_CHARACTERS ? `${line.slice(1, SHOWN_CHARACTERS)}…` : line.slice(1);
-    return h(line[0] === "-" ? "del" : line[0] === "+" ? "ins" : "span", { "data-invisible": invisibleIn(text) || null }, `${line[0]} ${text}`);
+export function diffView(before, after, format = formatOf(before, after)) {
+  if (before.length === after.length && before.every((byte, i) => byte === after[i])) return note("No difference.");
+  const [old, now] = [render(before, format), render(after, format)];
+  if (old === now) return diffView(before, after, format === "JSON" ? "Text" : "Hex");
+  const runs = diffLines(old ? old.split("\n") : [], now ? now.split("\n") : []);
+  if (!runs) return h("p", { class: "warn" }, "These values differ in too many lines to show the difference.");
+  /** @type {HTMLElement[]} */
+  const rows = [];
+  let [hidden, shortened] = [0, false];
+  runs.forEach(({ added, removed, value }, i) => {
+    const [tag, sign] = /** @type {["del" | "ins" | "span", string]} */ (removed ? ["del", "-"] : added ? ["ins", "+"] : ["span", " "]);
+    const [lead, trail] = [i > 0 ? CONTEXT_LINES : 0, i < runs.length - 1 ? CONTEXT_LINES : 0];
+    const skips = tag === "span" && value.length > lead + trail;
+    const lines = skips ? [...value.slice(0, lead), ...(lead ? ["…"] : []), ...value.slice(value.length - trail)] : value;
+    // One long run must not fill the view, since it would hide the lines that replace it.
+    const shown = lines.slice(0, rows.length < DIFF_LINES_MAX || (added && runs[i - 1].removed && rows.at(-1)?.localName === "del") ? DIFF_LINES_MAX / 2 : 0);
+    const partner = tag === "span" ? undefined : [runs[i - 1], runs[i + 1]].find((run) => (added ? run.removed : run.added));
+    if (tag !== "span") hidden += lines.length - shown.length;
+    shown.forEach((line, j) => {
+      const text = excerpt(line, partner?.value[j]);
+      shortened ||= text !== line;
+      rows.push(h(tag, { "data-invisible": invisibleIn(text) || null }, `${sign} ${text}`));
+    });
   });
-  const rest = shown.length - rows.length;
-  return h("pre", { class: `diff ${format}` }, rows, rest > 0 && h("span", {}, `${rest} more lines`));
+  const omitted = [hidden > 0 && `${hidden.toLocaleString("en")} more changed lines are not shown.`, shortened && "Long lines are shortened, and may differ in further places."];
+  return h("div", {}, h("pre", { class: `diff ${format}`, tabindex: 0 }, rows), omitted.map((text) => text && h("p", { class: "warn" }, text)));
 }
