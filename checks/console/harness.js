@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { chown, mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -174,6 +174,27 @@ export async function startCluster(t, size = 3, flags = [], secure = false) {
 /** Starts a cluster of one member and returns the member. */
 export async function startMember(t, flags = []) {
   return (await startCluster(t, 1, flags))[0];
+}
+
+/** Starts PostgreSQL from the folder QUORATE_TEST_POSTGRES, and returns an instance that has its log there. */
+export async function startInstance(t) {
+  const folder = await mkdtemp(join(tmpdir(), 'quorate-console-'));
+  const owner = process.getuid() === 0 ? { uid: 65_534, gid: 65_534 } : {}; // PostgreSQL refuses to run as root
+  if (owner.uid) await chown(folder, owner.uid, owner.gid);
+  const postgres = (name, ...words) => promisify(execFile)(join(process.env.QUORATE_TEST_POSTGRES, name), words,
+    { ...owner, cwd: folder, env: { PATH: environment.PATH, LC_ALL: 'C', PGDATA: 'data' }, timeout: 2 * PATIENCE_MILLIS });
+  const port = await freePort([]);
+  const url = `http://127.0.0.1:${await freePort([port])}`;
+  const instance = new Member('instance', url, [`--database-url=postgres://postgres@127.0.0.1:${port}/postgres`,
+    `--data-dir=${join(folder, 'instance')}`, `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]);
+  t.after(async () => {
+    await Promise.allSettled([instance.stop(), postgres('pg_ctl', 'stop', '--mode=immediate')]);
+    await rm(folder, { recursive: true, force: true });
+  });
+  await postgres('initdb', '--no-sync', '-EUTF8', '-Upostgres', '-Atrust');
+  await postgres('pg_ctl', 'start', '--log=log', '-o', `-h 127.0.0.1 -p ${port} -k ${folder}`);
+  await instance.start();
+  return instance;
 }
 
 /**

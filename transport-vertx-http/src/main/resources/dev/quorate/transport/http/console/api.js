@@ -2,6 +2,18 @@
 
 const TIMEOUT_MILLIS = 20_000;
 const NEEDS_LOGIN = /user name is empty|invalid auth token|revision of auth store is old/;
+const TOO_LARGE = /request is too large|too many operations|received message larger than max/;
+/** Others may follow a write, even "too many requests", which also stands for a response without memory. */
+const NO_EFFECT = /permission denied|quota exceeded|database space exceeded/;
+
+/** A request that the server has refused without any effect. */
+export class Rejection extends Error {
+  /** @param {string} text @param {boolean} tooLarge */
+  constructor(text, tooLarge) {
+    super(text);
+    this.tooLarge = tooLarge;
+  }
+}
 
 /** What the frame does for a request. */
 export const hooks = {
@@ -75,6 +87,8 @@ async function send(path, request, signal, headers) {
     hooks.reached(true);
     if (response.ok) return response;
     const text = await reasonOf(path, response);
+    const tooLarge = response.status === 413 || TOO_LARGE.test(text);
+    if (tooLarge || NO_EFFECT.test(text)) throw new Rejection(text, tooLarge);
     if (!NEEDS_LOGIN.test(text) || path === "/v3/auth/authenticate") throw new Error(text);
     if (token === sessionStorage.getItem("token")) await hooks.login();
   }

@@ -157,12 +157,11 @@ export function openEditor(id, start, original) {
  * @param {import("./store.js").Range} range
  * @param {Uint8Array} name the key, or a prefix of all keys of the range
  * @param {{deleted: bigint, revision: bigint}} deletion
- * @param {string} endpoint
+ * @param {string} client
  */
-function showUndo(range, name, { deleted, revision }, endpoint) {
+function showUndo(range, name, { deleted, revision }, client) {
   const key = name.slice(0, Math.min(ARGUMENT_BYTES_MAX, name.includes(0) ? name.indexOf(0) : name.length));
   const exact = key.length === name.length && range.key === toBase64(key) && (!range.range_end || range.range_end === rangeOf(key).range_end);
-  const client = `quoratectl --endpoints ${shellWord(utf8(endpoint))}${user() ? ` --user ${shellWord(utf8(user() ?? ""))}` : ""}`;
   const flags = `--rev ${revision - 1n} --only-deleted${range.range_end || !exact ? " --prefix" : ""}${exact ? " --yes" : ""}`;
   const dialog = modal("Deleted", h("div", {}, !deleted ? h("p", {}, "Another client had already deleted these keys.") : [
     h("p", {}, `Deleted ${keysText(deleted)} at revision ${revision}. To undo that, run this command in bash or zsh. Put any TLS flags before “rollback”.`),
@@ -185,6 +184,15 @@ function commandEndpoint(urls) {
     ?? (local.test(location.origin) ? urls[0] : undefined) ?? location.origin;
 }
 
+/** Returns the start of a command line that reaches this member as this user. */
+export async function clientCommand() {
+  const endpoint = await call("/v3/cluster/member/list", {})
+    .then(({ header, members }) => members.find((/** @type {{ID: string}} */ one) => one.ID === header.member_id).clientURLs)
+    .then(commandEndpoint)
+    .catch(() => location.origin);
+  return `quoratectl --endpoints ${shellWord(utf8(endpoint))}${user() ? ` --user ${shellWord(utf8(user() ?? ""))}` : ""}`;
+}
+
 /**
  * Says how many keys a range has, and deletes them if the user agrees. Asks again if keys were added meanwhile.
  * @param {import("./store.js").Range} range
@@ -198,11 +206,7 @@ export async function askToDelete(range, name, signal) {
   const dialog = modal("Delete", body, actions);
   signal.addEventListener("abort", () => dialog.close());
   const fail = (/** @type {unknown} */ error) => fill(body, problem(error));
-  /** @type {Promise<string>} */
-  const endpoint = call("/v3/cluster/member/list", {}, signal)
-    .then(({ header, members }) => members.find((/** @type {{ID: string}} */ one) => one.ID === header.member_id).clientURLs)
-    .then(commandEndpoint)
-    .catch(() => location.origin);
+  const client = clientCommand();
 
   /** @param {boolean} again */
   async function ask(again) {
@@ -213,7 +217,7 @@ export async function askToDelete(range, name, signal) {
       remove().then(async (deletion) => {
         if (!deletion) return ask(true).catch(fail);
         dialog.close();
-        showUndo(range, name, deletion, await endpoint);
+        showUndo(range, name, deletion, await client);
       }, (error) =>
         fill(body, problem(error), isUncertain(error) && h("p", {}, "The keys may have been deleted.")));
     }, { class: "danger", disabled: !count });

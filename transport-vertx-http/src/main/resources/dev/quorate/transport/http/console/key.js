@@ -8,6 +8,7 @@ import { remaining, timeToLive } from "./leases.js";
 import { failure as cannot } from "./parts.js";
 import { covers } from "./rights.js";
 import { findDeleted, follow, readKey } from "./store.js";
+import { transferButtons } from "./transfer.js";
 
 /** @typedef {import("./store.js").Stored} Stored */
 /** @typedef {import("./format.js").Format} Format */
@@ -71,6 +72,8 @@ export function showKey(root, bytes, rights, signal) {
   let length = HISTORY_STEP;
   let drawings = 0;
   let writable = false;
+  /** @type {import("./dom.js").Child[]} */
+  let transfers = [];
   let looking = new AbortController();
 
   /** Opens the editor with the value of a version. @param {Stored} [version] */
@@ -123,7 +126,7 @@ export function showKey(root, bytes, rights, signal) {
     );
     const remove = button("Delete…", () => askToDelete({ key }, bytes, signal));
     const change = button(exists ? "Edit" : "Restore…", () => edit(stored));
-    fill(tools, h("span", { class: "choices", role: "group", "aria-label": "Format" }, choices), writable && [change, exists && remove]);
+    fill(tools, h("span", { class: "choices", role: "group", "aria-label": "Format" }, choices), writable && change, exists && transfers, writable && exists && remove);
     if (!stored) return;
     try {
       const { rows, more } = await readHistory(stored, format, length, earlier, restore, signal);
@@ -136,6 +139,7 @@ export function showKey(root, bytes, rights, signal) {
 
   async function read() {
     const { stored: current, revision } = await readKey(key, signal);
+    transfers = transferButtons(bytes, false, await rights(), signal);
     writable = covers((await rights()).write, { key });
     await afterClick();
     signal.throwIfAborted();

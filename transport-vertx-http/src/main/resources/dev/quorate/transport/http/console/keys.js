@@ -8,6 +8,7 @@ import { failure as cannot } from "./parts.js";
 import { ALL_KEYS, covers, readRights } from "./rights.js";
 import { searchNames } from "./search.js";
 import { follow, rangeOf, readPage, SLASH, ZERO } from "./store.js";
+import { importButton, transferButtons } from "./transfer.js";
 
 /** @typedef {import("./store.js").Range} Range */
 
@@ -62,6 +63,7 @@ export function show(root, signal, parameters) {
   const tree = h("div", { class: "tree", role: "navigation", "aria-label": "Keys" });
   const failure = h("div");
   const footer = h("div", { class: "actions" }, h("span", { class: "muted" }));
+  const transfers = h("div", { class: "actions transfers" });
   const detail = h("section", { class: "card", "aria-label": "Key" });
 
   const address = (to = prefix, chosen = key, text = part) =>
@@ -182,6 +184,7 @@ export function show(root, signal, parameters) {
     fill(failure);
     footer.firstElementChild?.replaceChildren("Loading…");
     footer.querySelector(".delete")?.remove(); // it has the range of the previous prefix
+    fill(transfers);
     footer.ariaBusy = "true";
     /** @param {string[]} to */
     const turn = (to) => () => {
@@ -209,7 +212,7 @@ export function show(root, signal, parameters) {
 
     async function read() {
       const { entries, count, next, revision } = await readPage(prefix, range, current);
-      const { write } = await rights();
+      const { read: readable, write } = await rights();
       await applyRights();
       await afterClick();
       current.throwIfAborted();
@@ -227,6 +230,7 @@ export function show(root, signal, parameters) {
       seen = revision;
       drawTree([...above, ...rows]);
       footer.ariaBusy = null;
+      fill(transfers, count > 0n && transferButtons(prefix, true, { read: readable, write }, signal), write.length > 0 && importButton(signal));
       const paged = starts.length > 0 || next !== undefined;
       fill(
         footer,
@@ -258,7 +262,7 @@ export function show(root, signal, parameters) {
   moveByKeyboard(tree);
   search.value = display(prefix);
   const top = h("form", { class: "actions", role: "search", onsubmit: submit }, search, creation, h("div", { class: "actions" }, contains, h("button", {}, "Search")));
-  fill(root, h("section", { class: "card browser" }, top, offers, h("div", { class: "rows" }, tree, failure), footer), detail);
+  fill(root, h("section", { class: "card browser" }, top, offers, h("div", { class: "rows" }, tree, failure), footer, transfers), detail);
   choose(key);
   list();
 }

@@ -1,0 +1,65 @@
+// The plan of an import, a copy or a rename against its promise, on a real member and with a concurrent writer:
+// the store gets exactly the previewed change in one revision, or stays as it is, and a rename loses no value.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { base64, openConsole, startMember } from './harness.js';
+
+const SEEDS = 100;
+const NAMES = ['', 'a', 'a/b', 'b', '\xff\0'];
+
+test('a plan changes what it has previewed, or nothing', async (t) => {
+  const member = await startMember(t);
+  const page = await openConsole(t, member, '#/leases');
+  const lease = (await member.call('/v3/lease/grant', { TTL: 3600 })).ID;
+  const outcomes = new Set();
+
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    let state = seed * 7919;
+    const pick = (choices) => choices[(state = (state * 48_271) % 0x7fffffff) % choices.length];
+    const [from, to] = [`${seed}/from/`, `${seed}/to/`];
+    const disturb = (key) => pick([false, true, true])
+      ? member.call('/v3/kv/put', { key: btoa(key), value: btoa(pick(['', '\xfe'])), lease: pick(['0', '0', '0', '0', lease]) })
+      : member.call('/v3/kv/deleterange', { key: btoa(key) });
+    async function read() {
+      const { kvs = [], header } = await member.call('/v3/kv/range', { key: base64(`${seed}/`), range_end: base64(`${seed}0`) });
+      return [new Map(kvs.map((kv) => [atob(kv.key), { value: kv.value ?? '', lease: kv.lease, mod: kv.mod_revision }])), BigInt(header.revision)];
+    }
+    for (const name of NAMES) for (const folder of [from, to]) await disturb(folder + name);
+    const [kind, overwrite, single] = [pick(['import', 'copy', 'rename', 'rename']), pick([true, false]), pick([false, false, true])];
+    const [seen] = await read();
+    const names = (single ? ['a'] : NAMES).filter((name) => seen.has(from + name));
+    const entries = names.map((name) => ({ key: btoa(to + name), value: seen.get(from + name).value }));
+    await page.evaluate(async ({ kind, entries, from, to, single }) => {
+      const { planImport, planCopy } = await import('./plan.js');
+      const [{ signal }, bytes] = [new AbortController(), (text) => new TextEncoder().encode(text + (single ? 'a' : ''))];
+      globalThis.plan = await (kind === 'import' ? planImport(entries, signal) : planCopy(bytes(from), bytes(to), !single, kind === 'rename', signal));
+    }, { kind, entries, from, to, single });
+
+    for (let writes = pick([0, 1, 2]); writes > 0; writes--) await disturb(pick([from, to]) + pick(NAMES));
+    const [before, revision] = await read();
+    await page.evaluate(async (overwrite) => {
+      const { apply, decide } = await import('./plan.js');
+      await apply(decide(globalThis.plan, overwrite));
+    }, overwrite);
+    const [after, last] = await read();
+
+    const differs = (name) => seen.get(to + name)?.value !== seen.get(from + name).value;
+    const taken = names.filter((name) => (kind === 'import' || !seen.get(from + name).lease) && !seen.get(to + name)?.lease
+      && (overwrite || !seen.has(to + name) || !differs(name)));
+    const guarded = kind === 'rename' ? names.flatMap((name) => [from + name, to + name]) : taken.filter(differs).map((name) => to + name);
+    const conflict = guarded.some((key) => seen.get(key)?.mod !== before.get(key)?.mod);
+    const expected = new Map(before);
+    for (const name of conflict ? [] : taken) {
+      if (differs(name)) expected.set(to + name, { value: seen.get(from + name).value, lease: undefined, mod: `${revision + 1n}` });
+      if (kind === 'rename') expected.delete(from + name);
+    }
+    assert.deepEqual(after, expected, `seed ${seed}`);
+    assert.ok(last <= revision + 1n, `seed ${seed}: one revision`);
+    for (const [key, { value }] of before) {
+      const heir = after.get(key.replace(from, to));
+      assert.ok(after.has(key) || (heir?.value === value && !heir.lease), `seed ${seed}: ${key} is lost`);
+    }
+    if (taken.length) outcomes.add(`${kind} ${conflict}`);
+  }
+  assert.equal(outcomes.size, 6, 'each kind has both succeeded and met a conflict');
+});

@@ -1,0 +1,232 @@
+// The dialogs that export, import, copy and rename keys.
+
+import { call, Rejection, user } from "./api.js";
+import { display, fromBase64, parse, shellWord, toBase64, utf8 } from "./bytes.js";
+import { button, fill, h, modal, problem } from "./dom.js";
+import { clientCommand, keysText } from "./edit.js";
+import { diffView, formatOf, valueView } from "./format.js";
+import { exportRange, readFile } from "./keyfile.js";
+import { note, paged } from "./parts.js";
+import { apply, decide, planCopy, planImport, TooLarge } from "./plan.js";
+import { covers } from "./rights.js";
+import { rangeOf, SLASH } from "./store.js";
+
+/** @typedef {import("./plan.js").Step} Step */
+/** @typedef {import("./dom.js").Child} Child */
+/**
+ * @typedef {object} Job
+ * @property {"Import" | "Copy" | "Rename"} verb
+ * @property {(signal: AbortSignal) => Promise<import("./plan.js").Plan & {warning?: string}>} plan
+ * @property {() => Child[]} [instead] what to do if the change is too large
+ * @property {import("./store.js").Range} [source] of a rename
+ */
+
+const KINDS = ["changed", "skipped", "new", "equal"];
+/** A longer difference is computed only when the user opens it. */
+const OPEN_CHARACTERS = 4000;
+const NAMES_MAX = 100;
+
+/** @param {number} count */
+const keys = (count) => keysText(BigInt(count));
+/** @param {string} key */
+const nameOf = (key) => display(fromBase64(key));
+/** @param {string} text */
+const status = (text) => h("p", { role: "status" }, text);
+
+/**
+ * Shows a dialog. Its signal aborts when it closes.
+ * @param {string} title @param {AbortSignal} view @param {Child[]} children
+ */
+function open(title, view, ...children) {
+  const opener = document.activeElement?.getAttribute("data-id");
+  const [body, actions, closed] = [h("div"), h("span"), new AbortController()];
+  const close = button("Close", () => dialog.close());
+  const dialog = modal(title, ...children, body, h("div", { class: "actions" }, close, actions));
+  dialog.classList.add("wide", "transfer");
+  view.addEventListener("abort", () => dialog.close(), { signal: closed.signal });
+  dialog.addEventListener("close", () => {
+    closed.abort();
+    // The view may have replaced the button that has opened the dialog.
+    const successor = [...document.querySelectorAll("button")].find((each) => each.dataset.id === opener);
+    (successor ?? document.querySelector("main"))?.focus();
+  });
+  return { dialog, body, actions, close, signal: closed.signal };
+}
+
+/** @param {string} words of the command @param {string} remark */
+function command(words, remark) {
+  const line = h("pre", { role: "group", "aria-label": "Command", tabindex: 0 });
+  // quoratectl would write its own prompt into the exported file, or take the password from the imported one.
+  const ask = "printf 'Password: '; IFS= read -rs ETCDCTL_PASSWORD; export ETCDCTL_PASSWORD";
+  clientCommand().then((client) => fill(line, user() ? `(${ask}; ${client} ${words})` : `${client} ${words}`));
+  return [h("p", {}, "Run this command in bash or zsh instead, and add any TLS flags. ", remark), line];
+}
+
+/** @param {Uint8Array} name @param {boolean} folder @param {AbortSignal} view */
+async function showExport(name, folder, view) {
+  const { body, signal } = open("Export", view);
+  const fileName = `${display(name).replace(/[^\p{L}\p{N}]+/gu, "-").slice(0, 50).replace(/^-|-$/g, "") || "keys"}.json`;
+  try {
+    fill(body, note("Reading…"));
+    const range = folder ? rangeOf(name) : { key: toBase64(name) };
+    const { file, count, leased, revision } = await exportRange(range, signal, (read) => fill(body, note(`Read ${keys(read)}…`)));
+    signal.throwIfAborted();
+    const link = h("a", { href: URL.createObjectURL(file), download: fileName }, fileName);
+    signal.addEventListener("abort", () => setTimeout(URL.revokeObjectURL, 60_000, link.href)); // the browser may still be saving
+    fill(body, status(`Exported ${keys(count)} at revision ${revision}. Omitted ${keys(leased)} with a lease.`), h("p", {}, "Your browser saves ", link));
+    link.click();
+  } catch (error) {
+    const prefix = name.includes(0) ? name.slice(0, name.indexOf(0)) : name;
+    const remark = prefix === name ? "" : "It exports more keys, because an argument cannot have a zero byte.";
+    fill(body, problem(error), h("p", {}, "No file was saved."),
+      error instanceof TooLarge && command(`export --array --skip-leased -- ${shellWord(prefix)} > ${shellWord(utf8(fileName))}`, remark));
+  }
+}
+
+/** @param {Step} step */
+function stepRow({ key, value, old, source, kind, reason }) {
+  const label = h("b", { class: { new: "good", changed: "warn", skipped: "bad", equal: "muted" }[kind] }, kind);
+  const row = h("details", { open: kind === "changed" && value.length + (old?.value ?? "").length < OPEN_CHARACTERS },
+    h("summary", {}, label, " ", h("span", { class: "mono" }, nameOf(key)), reason && ` (${reason})`));
+  row.addEventListener("toggle", () => {
+    const [before, after] = [fromBase64(old?.value), fromBase64(value)];
+    fill(row, row.firstChild, source && note(`From ${nameOf(source.key)}`),
+      old && (old.value ?? "") !== value ? diffView(before, after) : valueView(after, formatOf(after)));
+  }, { once: true });
+  return row;
+}
+
+/**
+ * Names the keys that a rename has left at its source: skipped ones, and those created after the preview.
+ * @param {import("./store.js").Range} source @param {string} revision of the rename
+ */
+async function leftBehind(source, revision) {
+  const { kvs = [], count = 0 } = await call("/v3/kv/range", { ...source, revision, keys_only: true, limit: NAMES_MAX });
+  const names = kvs.map((/** @type {{key: string}} */ { key }) => nameOf(key)).join("\n");
+  return !kvs.length ? [] : [h("p", { class: "warn" }, `${keys(count)} stayed behind${count > NAMES_MAX ? `. The first ${NAMES_MAX} are` : ""}:`),
+    h("pre", { role: "group", "aria-label": "Keys that stayed behind", tabindex: 0 }, names)];
+}
+
+/**
+ * Shows a form, the preview for its input, and the result. Any input discards the preview.
+ * @param {Job} job @param {HTMLInputElement} input @param {Child[]} fields @param {AbortSignal} view
+ */
+function showChange({ verb, plan, instead, source }, input, fields, view) {
+  const form = h("form", { onsubmit: (event) => (event.preventDefault(), preview()) }, h("fieldset", {}, fields, h("button", {}, "Preview")));
+  const { dialog, body, actions, close, signal } = open(verb, view, form);
+  let reading = new AbortController();
+
+  /** @param {(Child | Child[])[]} content */
+  function show(...content) {
+    reading.abort();
+    reading = new AbortController();
+    fill(body, ...content);
+    fill(actions);
+  }
+
+  /** @param {Child} [notice] */
+  async function preview(notice) {
+    show(notice, note("Comparing…"));
+    const current = AbortSignal.any([signal, reading.signal]);
+    try {
+      const planned = await plan(current);
+      if (!current.aborted) offer(planned, notice);
+    } catch (error) {
+      if (!current.aborted) show(notice, problem(error), error instanceof TooLarge && instead?.());
+    }
+  }
+
+  /** @param {Awaited<ReturnType<Job["plan"]>>} planned @param {Child} notice */
+  function offer(planned, notice) {
+    const list = h("div");
+    /** @param {boolean} overwrite @param {boolean} chosen */
+    function draw(overwrite, chosen) {
+      const change = decide(planned, overwrite);
+      const groups = KINDS.map((kind) => change.steps.filter((step) => step.kind === kind));
+      fill(list, status(`${groups.map((group, i) => `${group.length.toLocaleString("en")} ${KINDS[i]}`).join(", ")}.`),
+        change.obstacle && [problem(change.obstacle), ...(instead?.() ?? [])],
+        paged("keys", groups.flat(), (page) => h("div", { class: "steps" }, page.map(stepRow))));
+      const ready = (chosen || !groups[0].length) && change.count > 0 && !change.obstacle;
+      fill(actions, button(`${verb} ${keys(change.count)}`, () => write(change), { class: groups[0].length ? "danger" : "primary", disabled: !ready }));
+      return groups[0].length;
+    }
+    const changed = draw(true, false);
+    /** @param {string} label @param {boolean} overwrite */
+    const choice = (label, overwrite) => h("label", {}, h("input", { type: "radio", name: "overwrite", onchange: () => draw(overwrite, true) }), label);
+    fill(body, notice, planned.warning && h("p", { class: "warn" }, planned.warning), changed > 0 && h("fieldset", { class: "choice" },
+      h("legend", {}, `Choose what happens to the ${keys(changed)} with another value:`), choice("Skip", false), choice("Overwrite", true)), list);
+  }
+
+  /** @param {import("./plan.js").Change} change */
+  async function write(change) {
+    const controls = /** @type {HTMLFieldSetElement} */ (form.firstChild);
+    controls.disabled = true;
+    show(status("Writing…"));
+    close.focus();
+    /** @param {(Child | Child[])[]} content */
+    const report = (...content) => (dialog.open ? show(...content) : fill(open(verb, new AbortController().signal).body, ...content));
+    try {
+      const revision = await apply(change);
+      if (!revision) {
+        const conflict = problem("Nothing was written, because keys have changed since the preview.");
+        return dialog.open ? preview(conflict) : report(conflict);
+      }
+      const skipped = change.steps.filter(({ kind }) => kind === "skipped").length;
+      const left = source && (await leftBehind(source, revision).catch((error) => [problem(error), note("Keys may have stayed behind.")]));
+      form.hidden = true;
+      const done = { Import: "Imported", Copy: "Copied", Rename: "Renamed" }[verb];
+      report(status(`${done} ${keys(change.count)} at revision ${revision}.${skipped ? ` Skipped ${keys(skipped)}.` : ""}`), left);
+    } catch (error) {
+      const unknown = "The outcome is unknown: all of this change, or none of it, may be written, even later. A new preview shows the keys as they are now.";
+      report(problem(error), status(error instanceof Rejection ? "Nothing was written." : unknown), error instanceof Rejection && error.tooLarge && instead?.());
+    } finally {
+      controls.disabled = false;
+    }
+  }
+
+  input.oninput = () => (input.files?.length ? preview() : show());
+}
+
+/** @param {AbortSignal} view */
+function showImport(view) {
+  const input = h("input", { type: "file", required: true });
+  const file = () => /** @type {File} */ (input.files?.[0]);
+  showChange({
+    verb: "Import",
+    async plan(signal) {
+      const { entries, repeated } = await readFile(file(), signal);
+      return { ...(await planImport(entries, signal)), warning: repeated ? `The file repeats ${keys(repeated)}. The last value wins.` : "" };
+    },
+    instead: () => command(`import < ${shellWord(utf8(file().name))}`, "That import is not atomic, and it overwrites existing keys, also leased ones."),
+  }, input, [h("label", {}, "JSON file", input), note("The file is an export of the console or of quoratectl. Its keys keep their full names.")], view);
+}
+
+/** @param {"Copy" | "Rename"} verb @param {Uint8Array} name @param {boolean} folder @param {AbortSignal} view */
+function showCopy(verb, name, folder, view) {
+  const input = h("input", { class: "mono", required: true, autofocus: true, spellcheck: "false", value: display(name) });
+  showChange({
+    verb,
+    plan(signal) {
+      if (folder && name.at(-1) === SLASH && parse(input.value).at(-1) !== SLASH) input.value += "/";
+      return planCopy(name, parse(input.value), folder, verb === "Rename", signal);
+    },
+    source: verb === "Copy" ? undefined : folder ? rangeOf(name) : { key: toBase64(name) },
+  }, input, [h("p", {}, folder ? "From the prefix" : "From the key", h("code", {}, display(name))), h("label", {}, "Target", input)], view);
+  input.setSelectionRange(input.value.length, input.value.length);
+}
+
+/**
+ * Returns the buttons that export, copy and rename a key or a folder, as far as the user may.
+ * @param {Uint8Array} name @param {boolean} folder @param {import("./rights.js").Rights} rights @param {AbortSignal} view
+ */
+export function transferButtons(name, folder, { read, write }, view) {
+  const [range, all] = folder ? [rangeOf(name), " all…"] : [{ key: toBase64(name) }, "…"];
+  return !covers(read, range) ? [] : [
+    button(`Export${all}`, () => showExport(name, folder, view)),
+    name.length > 0 && write.length > 0 && button(`Copy${all}`, () => showCopy("Copy", name, folder, view)),
+    name.length > 0 && covers(write, range) && button(`Rename${all}`, () => showCopy("Rename", name, folder, view)),
+  ];
+}
+
+/** @param {AbortSignal} view */
+export const importButton = (view) => button("Import…", () => showImport(view));
