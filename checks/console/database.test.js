@@ -48,6 +48,7 @@ test('the console of a store in a database', async (t) => {
     await page.getByText(`at revision ${revision}`, { exact: true }).waitFor();
     await page.getByRole('button', { name: 'Restore version 1' }).click();
     await page.getByRole('button', { name: 'Save' }).click();
+    await page.getByRole('button', { name: 'Save changes' }).click();
     await until('the earlier value', async () => (await member.call('/v3/kv/range', { key: base64('key') })).kvs[0].value === base64('before'));
   });
 });

@@ -26,6 +26,11 @@ test('keys', async (t) => {
   }, `#/keys?${new URLSearchParams(parameters)}`);
   const load = (hash) => page.goto(`${member.url}/console/${hash}`);
 
+  async function save() {
+    await button('Save').click();
+    await button('Save changes').click();
+  }
+
   async function search(prefix) {
     await page.getByLabel('Prefix').fill(prefix);
     await page.keyboard.press('Enter');
@@ -112,6 +117,7 @@ test('keys', async (t) => {
       await page.keyboard.press('Control+End');
       await page.keyboard.type(typed);
       await page.keyboard.press('Control+Enter');
+      await button('Save changes').press('Enter');
       await holds(`edit/${i}`, Buffer.concat([value, bytes('!')]));
       assert.equal((await stored(`edit/${i}`)).lease, lease);
     }
@@ -139,7 +145,7 @@ test('keys', async (t) => {
     await editor.fill('08 01 FF10');
     await button('Edit as text').click();
     await see('As text, this value would change', '[role=alert]');
-    await button('Save').click();
+    await save();
     await holds(key, bytes('\x08\x01\xff\x10'));
   });
 
@@ -150,16 +156,17 @@ test('keys', async (t) => {
     assert.equal(await editor.inputValue(), '{"replicas":3,"zone":"a"}');
     await editor.fill('{"replicas":6,"zone":"a"}');
     await member.put('json', '{"replicas":3,"zone":"b"}');
-    await button('Save').click();
+    await save();
     assert.equal(await page.locator('form del').first().textContent(), '-   "replicas": 3,');
     await button('Indent JSON').click();
     await button('Overwrite').click();
+    await button('Save changes').click();
     await holds('json', '{\n  "replicas": 6,\n  "zone": "a"\n}');
     await see('"replicas": 6', '.value');
     await button('Edit').click();
     await editor.fill('{"replicas":6,}');
     await button('Save').click();
-    await see('the stored value is valid JSON, and yours is not', '[role=alert]');
+    await see('Invalid JSON in line 1', '[role=alert]');
     await screenshot(page, 'keys-json');
     assert.equal((await stored('json')).version, '3');
     await button('Save anyway').click();
@@ -175,7 +182,7 @@ test('keys', async (t) => {
       for (const other of others) await other.locator('.history li').waitFor();
       await button('Edit').click();
       await editor.fill('new');
-      await button('Save').click();
+      await save();
       for (const each of [page, ...others]) await each.locator('.value', { hasText: 'new' }).waitFor();
     } finally {
       await Promise.all(others.map((other) => other.close()));
@@ -191,7 +198,7 @@ test('keys', async (t) => {
       await member.call('/v3/kv/txn', route.request().postDataJSON());
       await route.abort();
     });
-    await button('Save').click();
+    await save();
     await see('may have been saved', 'form');
     await page.unroute('**/v3/kv/txn');
     await editor.press('Control+Enter');
@@ -210,7 +217,7 @@ test('keys', async (t) => {
     await page.getByRole('link', { name: 'Leases' }).click();
     await editor.waitFor({ state: 'detached' });
     await page.goBack();
-    await button('Save').click();
+    await save();
     await see('Not saved: someone changed this key', '[role=alert]');
     await see('theirs', 'form del');
     await screenshot(page, 'keys-conflict');
@@ -274,7 +281,7 @@ test('keys', async (t) => {
     await see('three', '.history ins');
     await button('Restore version 1').click();
     await member.put('undo', 'four');
-    await button('Save').click();
+    await save();
     await button('Overwrite').click();
     await holds('undo', bytes('two\xff'));
 
@@ -506,10 +513,11 @@ test('keys', async (t) => {
     await button('Edit').click();
     await editor.fill('typed before the token ended');
     await see('1 key', '.browser');
+    await button('Save').click();
     // A change of the password ends the tokens of a user. The click also works if the login is open already.
     const { token } = await auth('authenticate', { name: 'root', password: 'right' });
     await auth('user/changepw', { name: 'ada', password: 'newer' }, token);
-    await page.getByText('Save', { exact: true }).dispatchEvent('click');
+    await page.getByText('Save changes', { exact: true }).dispatchEvent('click');
     await see('Your session has ended', 'dialog');
     await logIn('newer');
     await see('typed before the token ended', '.value');

@@ -23,8 +23,10 @@ export const toBase64 = (bytes) => btoa(toBinary(bytes));
 /** @param {string} [text] absent if empty, as the gateway has it */
 export const fromBase64 = (text = "") => fromBinary(atob(text));
 
+const DIGITS = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
+
 /** @param {number} byte */
-export const hex = (byte) => byte.toString(16).padStart(2, "0");
+export const hex = (byte) => DIGITS[byte];
 
 /** @param {Uint8Array} bytes */
 const escaped = (bytes) => Array.from(bytes, (byte) => `\\x${hex(byte)}`).join("");

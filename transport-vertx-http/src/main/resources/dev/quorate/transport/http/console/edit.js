@@ -3,11 +3,13 @@
 import { call, user } from "./api.js";
 import { display, fromBase64, hex, invisibleIn, isBinary, shellWord, textOf, toBase64, utf8 } from "./bytes.js";
 import { button, fill, h, modal, problem } from "./dom.js";
-import { diffView, formatOf, indented } from "./format.js";
+import { diffView, indented } from "./format.js";
 import { planDeletion, rangeOf, swap } from "./store.js";
+import { languageOf, mistakeIn, tooLarge } from "./syntax.js";
 
 /** Linux limits an argument of a command to 128 KiB. */
 const ARGUMENT_BYTES_MAX = 100_000;
+const LISTED_NAME_BYTES = 500;
 
 /**
  * Open editors by key, or by "" for a new key. They outlive the view, so that navigation loses no input.
@@ -31,7 +33,7 @@ export const keysText = (count) => `${count.toLocaleString("en")} ${count === 1n
  * @param {(error: unknown) => void} onFailure
  */
 function valueField(initial, onFailure) {
-  const area = h("textarea", { rows: 12, spellcheck: "false", "aria-label": "Value" });
+  const area = h("textarea", { spellcheck: "false", "aria-label": "Value" });
   const note = h("p", { class: "muted" });
   const tools = h("span", { class: "actions" });
   /** @type {string | undefined} The end of a line, or undefined for hex. */
@@ -39,9 +41,10 @@ function valueField(initial, onFailure) {
 
   function read() {
     if (end) return utf8(area.value.replaceAll("\n", end));
-    const wrong = area.value.split(/\s+/).find((word) => word.length % 2 || /[^0-9a-f]/i.test(word));
+    const wrong = /(?<!\S)(?!(?:[0-9a-f]{2})+(?!\S))\S+/i.exec(area.value)?.[0];
     if (wrong) throw new Error(`“${wrong.slice(0, 20)}” is not hex. Write each byte as two digits, such as 0a.`);
-    return Uint8Array.from(area.value.match(/\S\S/g) ?? [], (digits) => parseInt(digits, 16));
+    const digits = utf8(area.value).filter((code) => code >= 0x30 && code < 0x80).map((code) => (code & 0xf) + (code > 0x39 ? 9 : 0));
+    return new Uint8Array(digits.length / 2).map((_, i) => digits[2 * i] * 16 + digits[2 * i + 1]);
   }
 
   /** @param {string} label @param {() => void} action */
@@ -53,6 +56,7 @@ function valueField(initial, onFailure) {
     const lines = text.replaceAll("\r\n", "\n");
     end = ["\n", "\r\n"].find((each) => asText && !isBinary(bytes) && !lines.includes("\r") && lines.replaceAll("\n", each) === text);
     area.value = end ? lines : Array.from(bytes, (byte, i) => hex(byte) + (i % 16 === 15 ? "\n" : " ")).join("");
+    area.setSelectionRange(0, 0);
     const invisible = invisibleIn(lines);
     const hint = `Lines end with ${end === "\n" ? "LF" : "CR LF"}.${invisible && ` Invisible characters: ${invisible}.`}`;
     fill(note, end ? hint : "Hex, with two digits for each byte.", " Ctrl+Enter saves.");
@@ -65,10 +69,65 @@ function valueField(initial, onFailure) {
     const text = indented(read());
     if (!text) throw new Error("This value is not valid JSON.");
     area.value = (area.value.startsWith("\ufeff") ? "\ufeff" : "") + text + (area.value.endsWith("\n") ? "\n" : "");
+    area.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+
+  /** Puts the caret at the start of a line of text. @param {number} line */
+  function goTo(line) {
+    if (!end) return;
+    const start = area.value.split("\n", line - 1).reduce((sum, text) => sum + text.length + 1, 0);
+    area.setSelectionRange(start, start);
+    area.blur(); // only a new focus scrolls to the caret
+    area.focus();
   }
 
   write(initial, true);
-  return { area, note, tools, read };
+  return { area, note, tools, read, goTo };
+}
+
+/**
+ * Asks a question, and returns whether the user has agreed. The focus is on the answer that loses nothing.
+ * @param {string} title
+ * @param {string} yes
+ * @param {boolean} risky
+ * @param {import("./dom.js").Child[]} content
+ * @returns {Promise<boolean>}
+ */
+function agrees(title, yes, risky, ...content) {
+  const dialog = modal(title, ...content, h("p", { class: "actions" },
+    button(yes, () => dialog.close(yes), { class: risky ? "danger" : "primary", autofocus: !risky }),
+    button("Keep editing", () => dialog.close(), { autofocus: risky })));
+  dialog.classList.toggle("review", content.length > 1);
+  dialog.onkeydown = (event) => void (event.repeat && event.key === "Enter" && event.preventDefault()); // still held from Ctrl+Enter
+  const leave = () => dialog.close();
+  addEventListener("hashchange", leave);
+  return new Promise((resolve) => dialog.addEventListener("close", () => {
+    removeEventListener("hashchange", leave);
+    resolve(dialog.returnValue === yes);
+  }));
+}
+
+/**
+ * Shows what saving would change, and any syntax error. Returns whether to save. A valid new value needs no question.
+ * @param {Uint8Array} key
+ * @param {Uint8Array} value
+ * @param {import("./store.js").Stored | undefined} replaced
+ * @param {(line: number) => void} goTo
+ */
+async function review(key, value, replaced, goTo) {
+  await new Promise((resolve) => setTimeout(resolve)); // reading and comparing a large value must not add up to one long task
+  const old = fromBase64(replaced?.value);
+  const language = languageOf(key, value) ?? languageOf(key, old);
+  const mistake = mistakeIn(value, language);
+  const unchecked = language && tooLarge(value);
+  if (!replaced && !mistake && !unchecked) return true;
+  const agreed = await agrees("Save this value?", mistake ? "Save anyway" : "Save changes", Boolean(mistake),
+    mistake && problem(`Invalid ${language?.toUpperCase()}${mistake.line ? ` in line ${mistake.line}` : ""}: ${mistake.reason}.`),
+    unchecked && h("p", { class: "warn" }, unchecked),
+    replaced && h("p", {}, `From version ${replaced.version} to your value:`),
+    replaced && diffView(old, value));
+  if (!agreed && mistake?.line) goTo(mistake.line);
+  return agreed;
 }
 
 /**
@@ -76,17 +135,18 @@ function valueField(initial, onFailure) {
  * @param {string} id the key, or "" for a new key
  * @param {Uint8Array} start the value to begin with, or the prefix of a new key
  * @param {import("./store.js").Stored} [original] the version to replace, if the key exists
+ * @param {import("./store.js").Stored} [source] the version whose value `start` is
  */
-export function openEditor(id, start, original) {
+export function openEditor(id, start, original, source) {
   const prefix = id ? "" : display(start);
   const name = h("input", { class: "mono", required: true, spellcheck: "false", value: prefix });
   // Only the prefix can have escapes: they would change a name that is typed, such as build\x64.
   const typedKey = () => (name.value.startsWith(prefix) ? Uint8Array.from([...start, ...utf8(name.value.slice(prefix.length))]) : utf8(name.value));
-  const { area, note, tools, read } = valueField(id ? start : new Uint8Array(), (error) => fill(outcome, problem(error)));
+  const { area, note, tools, read, goTo } = valueField(id ? start : new Uint8Array(), (error) => fill(outcome, problem(error)));
   const outcome = h("div");
   let saving = false;
   let unsure = false;
-  /** @type {string | undefined} The text that the user wants to save, although it is no JSON. */
+  /** @type {string | undefined} The key and the value that the user has reviewed. */
   let accepted;
 
   /** @param {Uint8Array} [key] */
@@ -95,17 +155,22 @@ export function openEditor(id, start, original) {
     form.dispatchEvent(new CustomEvent("done", { bubbles: true, detail: key }));
   }
 
+  const cancel = button("Cancel", async () => {
+    if (!form.dataset.changed || await agrees("Discard your changes?", "Discard", true, h("p", {}, "They have not been saved."))) close();
+  });
+
   /** @param {import("./store.js").Stored | undefined} expected */
   async function save(expected) {
     if (saving) return;
-    saving = area.readOnly = true;
+    saving = true;
     const key = id ? fromBase64(id) : typedKey();
     try {
-      const [value, typed] = [read(), area.value];
-      if (accepted !== typed && indented(fromBase64(expected?.value)) && !indented(value)) {
-        const anyway = button("Save anyway", () => ((accepted = typed), save(expected)), { class: "danger" });
-        return fill(outcome, problem("Not saved: the stored value is valid JSON, and yours is not."), anyway);
-      }
+      const value = read();
+      const both = `${toBase64(key)} ${toBase64(value)}`;
+      if (accepted !== both && !(await review(key, value, expected, goTo))) return;
+      accepted = both;
+      area.readOnly = name.readOnly = cancel.disabled = true;
+      fill(outcome, h("p", { class: "muted", role: "status" }, "Saving…"));
       const { saved, current } = await swap(toBase64(key), value, expected);
       // An equal value may be that of an earlier attempt, whose answer was lost.
       if (saved || (unsure && current && (current.value ?? "") === toBase64(value))) return close(key);
@@ -114,25 +179,26 @@ export function openEditor(id, start, original) {
       fill(
         outcome,
         problem(`Not saved: ${original || !current ? `someone ${change}` : "this key exists already"}. Your text is still here.`),
-        current && [h("p", {}, "From the stored value to yours:"), diffView(theirs, value, formatOf(theirs, value))],
+        current && [h("p", {}, "From the stored value to yours:"), diffView(theirs, value)],
         h("p", {}, button(current ? "Overwrite" : "Create it again, without a lease", () => save(current), { class: "danger" })),
       );
     } catch (error) {
       unsure ||= isUncertain(error);
       fill(outcome, problem(error), isUncertain(error) && h("p", {}, "The value may have been saved. It is safe to save again."));
     } finally {
-      saving = area.readOnly = false;
+      saving = area.readOnly = name.readOnly = cancel.disabled = false;
     }
   }
 
   const form = h(
     "form",
-    {},
+    { class: "editor" },
     !id && h("label", {}, "Key", name),
+    source && h("p", {}, `You are editing version ${source.version}, from revision ${source.mod_revision}. `,
+      original ? original.mod_revision !== source.mod_revision && `Saving replaces version ${original.version}.` : "Saving creates the key again, without a lease."),
     area,
     note,
-    Boolean(id) && !original && h("p", {}, "Saving creates the key again, without a lease."),
-    h("div", { class: "actions" }, h("button", { class: "primary" }, "Save"), button("Cancel", () => close()), tools),
+    h("div", { class: "actions" }, h("button", { class: "primary" }, "Save"), cancel, tools),
     outcome,
   );
   name.oninput = () => fill(outcome); // a conflict was that of the previous name
@@ -194,7 +260,7 @@ export async function clientCommand() {
 }
 
 /**
- * Says how many keys a range has, and deletes them if the user agrees. Asks again if keys were added meanwhile.
+ * Says how many keys a range has, lists the first ones, and deletes them if the user agrees. Asks again if keys were added meanwhile.
  * @param {import("./store.js").Range} range
  * @param {Uint8Array} name the key or the prefix
  * @param {AbortSignal} signal
@@ -204,13 +270,14 @@ export async function askToDelete(range, name, signal) {
   const cancel = button("Cancel", () => dialog.close());
   const actions = h("div", { class: "actions" }, cancel);
   const dialog = modal("Delete", body, actions);
+  dialog.classList.toggle("wide", Boolean(range.range_end));
   signal.addEventListener("abort", () => dialog.close());
   const fail = (/** @type {unknown} */ error) => fill(body, problem(error));
   const client = clientCommand();
 
   /** @param {boolean} again */
   async function ask(again) {
-    const { count, remove } = await planDeletion(range);
+    const { count, names, remove } = await planDeletion(range);
     const confirm = button(`Delete ${keysText(count)}`, () => {
       confirm.remove();
       cancel.focus();
@@ -225,6 +292,9 @@ export async function askToDelete(range, name, signal) {
       body,
       again && problem("Nothing was deleted, because keys were created here after the count."),
       h("p", {}, `This removes ${keysText(count)}${range.range_end ? " with the prefix" : ":"} `, h("code", {}, display(name))),
+      Boolean(range.range_end) && count > 0n && h("ul", { class: "doomed mono", tabindex: 0, "aria-label": "Keys to delete" },
+        names.map((key) => h("li", {}, display(key.subarray(0, LISTED_NAME_BYTES)), key.length > LISTED_NAME_BYTES && "…"))),
+      count > names.length && h("p", {}, `These are the first ${names.length} of ${keysText(count)}.`),
     );
     actions.append(confirm);
   }

@@ -1,13 +1,16 @@
-// Values as text, JSON or hex, and the difference between two of them.
+// Values as text, JSON, protobuf or hex, and the difference between two of them.
 
 import { display, hex, invisibleIn, isBinary, textOf } from "./bytes.js";
 import { diffArrays } from "./diff.js";
 import { button, fill, h } from "./dom.js";
 import { note } from "./parts.js";
+import { fieldTree, isKubernetes } from "./protobuf.js";
+import { coloured, languageOf, tooLarge } from "./syntax.js";
 
-/** @typedef {"Text" | "JSON" | "Hex"} Format */
+/** @typedef {"Text" | "JSON" | "Protobuf" | "Hex"} Format */
 
 const SHOWN_CHARACTERS = 50_000;
+const MORE_CHARACTERS = 500_000;
 const DIFF_EDITS_MAX = 1000;
 const DIFF_COMPARISONS_MAX = 10_000_000;
 const DIFF_CHARACTERS_MAX = 1000;
@@ -42,34 +45,57 @@ export function indented(bytes) {
  * @param {Uint8Array[]} values
  * @returns {Format}
  */
-export const formatOf = (...values) => (values.every(indented) ? "JSON" : values.some(isBinary) ? "Hex" : "Text");
+export const formatOf = (...values) =>
+  (values.every(indented) ? "JSON" : values.every(fieldTree) ? "Protobuf" : values.some(isBinary) ? "Hex" : "Text");
 
 /**
  * @param {Uint8Array} bytes
  * @param {Format} format
  */
 function render(bytes, format) {
-  if (format !== "Hex") return (format === "JSON" && indented(bytes)) || (textOf(bytes) ?? display(bytes, true));
+  if (format === "Protobuf") return fieldTree(bytes) ?? hexDump(bytes);
+  return format === "Hex" ? hexDump(bytes) : (format === "JSON" && indented(bytes)) || (textOf(bytes) ?? display(bytes, true));
+}
+
+/** @param {Uint8Array} bytes */
+function hexDump(bytes) {
+  const ascii = new TextDecoder().decode(bytes.map((byte) => (byte >= 0x20 && byte < 0x7f ? byte : 0x2e)));
   return Array.from({ length: Math.ceil(bytes.length / 16) }, (_, row) => {
-    const part = [...bytes.subarray(row * 16, row * 16 + 16)];
-    const ascii = part.map((byte) => (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : "."));
-    return `${(row * 16).toString(16).padStart(6, "0")}  ${part.map(hex).join(" ").padEnd(47)}  ${ascii.join("")}`;
+    const start = row * 16;
+    const digits = bytes.subarray(start, start + 16).reduce((text, byte) => `${text}${hex(byte)} `, "");
+    return `${start.toString(16).padStart(6, "0")}  ${digits.padEnd(48)} ${ascii.slice(start, start + 16)}`;
   }).join("\n");
 }
 
 /**
- * Shows a value; of a long one, at first only the start. A note names what the text does not show.
+ * Shows a value; of a long one, at first only the start. Notes name what the text does not show.
  * @param {Uint8Array} bytes
  * @param {Format} format
+ * @param {Uint8Array} [key] its suffix may name the language
  */
-export function valueView(bytes, format) {
+export function valueView(bytes, format, key = new Uint8Array()) {
   const text = render(bytes, format);
-  const view = h("pre", { class: `value ${format}`, tabindex: 0, "data-id": "value" }, text.slice(0, SHOWN_CHARACTERS));
-  if (text.length > SHOWN_CHARACTERS) view.append("\n", button("Show the rest", () => fill(view, text)));
-  const exact = textOf(bytes);
-  const invisible = invisibleIn(exact ?? "");
-  const remark = exact === undefined ? "This is not UTF-8: \\xNN stands for a byte." : invisible && `Invisible characters: ${invisible}. Hex shows where.`;
-  return h("div", {}, view, format !== "Hex" && remark !== "" && note(remark));
+  const language = format === "JSON" ? "json" : format === "Text" && languageOf(key, bytes);
+  const view = h("pre", { class: `value ${format}`, tabindex: 0, "data-id": "value" });
+  const plain = h("div");
+  /** @param {number} length */
+  function show(length) {
+    const part = text.slice(0, length);
+    const parts = language && !tooLarge(bytes) && coloured(part, language);
+    const more = text.length - length > MORE_CHARACTERS ? "Show more" : "Show the rest";
+    fill(view, parts || part, text.length > length && ["\n", button(more, () => (view.focus(), show(length + MORE_CHARACTERS)))]);
+    fill(plain, language && !parts ? note(tooLarge(bytes) || "This value has no colours, because it has a very long line.") : null);
+  }
+  show(SHOWN_CHARACTERS);
+  const exact = format === "Protobuf" ? text : textOf(bytes);
+  const invisible = format !== "Hex" && invisibleIn(exact ?? "");
+  const remarks = [
+    format === "Protobuf" && "A Kubernetes value. Without its schema, the fields have numbers, and their types are guessed.",
+    format === "Hex" && isKubernetes(bytes) && !fieldTree(bytes) && "This begins like a Kubernetes value, but is not valid protobuf.",
+    format !== "Hex" && exact === undefined && "This is not UTF-8: \\xNN stands for a byte.",
+    invisible && `Invisible characters: ${invisible}. Hex shows where.`,
+  ];
+  return h("div", {}, view, plain, remarks.map((remark) => (remark ? note(remark) : null)));
 }
 
 /**

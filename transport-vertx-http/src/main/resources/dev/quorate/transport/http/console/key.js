@@ -1,5 +1,6 @@
 // One key: its value, its history and its editor.
 
+import { call } from "./api.js";
 import { display, fromBase64, spelled, textOf, toBase64 } from "./bytes.js";
 import { afterClick, button, fill, h, problem, repeat, size } from "./dom.js";
 import { askToDelete, editors, openEditor } from "./edit.js";
@@ -15,7 +16,9 @@ import { transferButtons } from "./transfer.js";
 
 const HISTORY_STEP = 3;
 /** @type {Format[]} */
-const FORMATS = ["Text", "JSON", "Hex"];
+const FORMATS = ["Text", "JSON", "Protobuf", "Hex"];
+/** Alphabets that have letters of the same shape. */
+const ALPHABETS = [/\p{sc=Latin}/u, /\p{sc=Cyrillic}/u, /\p{sc=Greek}/u, /\p{sc=Armenian}/u, /\p{sc=Cherokee}/u];
 
 /**
  * Returns rows for the latest changes of a key, back to its creation or to a compaction.
@@ -41,11 +44,12 @@ async function readHistory(stored, format, length, earlier, action, signal) {
       if (!String(error).includes("has been compacted")) throw error;
       note = "Earlier versions have been compacted.";
     }
+    await new Promise((resolve) => setTimeout(resolve)); // the differences of large values must not add up to one long task
     const restore = action(version);
     version = earlier.get(revision);
     const change = version ? diffView(fromBase64(version.value), fromBase64(value), format) : h("p", { class: "muted" }, note);
     const whole = h("details");
-    whole.addEventListener("toggle", () => whole.append(valueView(fromBase64(value), format)), { once: true });
+    whole.addEventListener("toggle", () => whole.append(valueView(fromBase64(value), format, fromBase64(key))), { once: true });
     whole.append(h("summary", { "data-id": revision }, `Version ${number}`, h("span", { class: "muted" }, ` at revision ${revision}`)));
     rows.push(h("li", {}, restore, whole, change));
   }
@@ -78,7 +82,7 @@ export function showKey(root, bytes, rights, signal) {
 
   /** Opens the editor with the value of a version. @param {Stored} [version] */
   function edit(version) {
-    if (!editors.has(key)) openEditor(key, fromBase64(version?.value), exists ? stored : undefined);
+    if (!editors.has(key)) openEditor(key, fromBase64(version?.value), exists ? stored : undefined, version);
     draw();
     body.querySelector("textarea")?.focus();
   }
@@ -115,15 +119,13 @@ export function showKey(root, bytes, rights, signal) {
     const editor = editors.get(key);
     const value = fromBase64(stored?.value);
     const best = formatOf(value);
-    const json = best === "JSON";
-    const format = chosen && (json || chosen !== "JSON") ? chosen : best;
+    const formats = FORMATS.filter((name) => name === best || name === "Text" || name === "Hex");
+    const format = chosen && formats.includes(chosen) ? chosen : best;
     const absent = stored ? "This key has been deleted. Its last value follows." : ["This key does not exist.", lookup];
     fill(facts, exists && stored ? factsOf(stored) : h("p", { class: "bad", role: "status" }, absent));
-    if (!editor?.isConnected) fill(body, editor ?? (stored && valueView(value, format)));
+    if (!editor?.isConnected) fill(body, editor ?? (stored && valueView(value, format, bytes)));
     tools.hidden = Boolean(editor) || !stored;
-    const choices = FORMATS.map((name) =>
-      button(name, () => ((chosen = name), draw()), { "aria-pressed": `${name === format}`, disabled: name === "JSON" && !json }),
-    );
+    const choices = formats.map((name) => button(name, () => ((chosen = name), draw()), { "aria-pressed": `${name === format}` }));
     const remove = button("Delete…", () => askToDelete({ key }, bytes, signal));
     const change = button(exists ? "Edit" : "Restore…", () => edit(stored));
     fill(tools, h("span", { class: "choices", role: "group", "aria-label": "Format" }, choices), writable && change, exists && transfers, writable && exists && remove);
@@ -137,8 +139,14 @@ export function showKey(root, bytes, rights, signal) {
     }
   }
 
+  /** Downloads the value only if it has changed. */
+  async function readIfChanged() {
+    const { kvs, header } = exists ? await call("/v3/kv/range", { key, keys_only: true }, signal) : {};
+    return kvs && kvs[0].mod_revision === stored?.mod_revision ? { stored, revision: BigInt(header.revision) } : readKey(key, signal);
+  }
+
   async function read() {
-    const { stored: current, revision } = await readKey(key, signal);
+    const { stored: current, revision } = await readIfChanged();
     transfers = transferButtons(bytes, false, await rights(), signal);
     writable = covers((await rights()).write, { key });
     await afterClick();
@@ -162,7 +170,8 @@ export function showKey(root, bytes, rights, signal) {
   });
   fill(body, editors.get(key));
   const name = textOf(bytes) ?? display(bytes);
-  const exact = name !== spelled(bytes) && h("p", { class: "muted mono spelled" }, `With escapes: ${spelled(bytes)}`);
+  const misleads = name !== display(bytes) || ALPHABETS.filter((alphabet) => alphabet.test(name)).length > 1;
+  const exact = misleads && h("p", { class: "muted mono spelled" }, `With escapes: ${spelled(bytes)}`);
   fill(root, h("h2", { class: "name" }, name), exact, failure, facts, tools, body, history);
   follow(key, signal, read, (error) => fill(failure, cannot("read this key", error)));
   repeat(2000, signal, readTime);

@@ -105,17 +105,18 @@ export async function swap(key, value, expected) {
 }
 
 /**
- * Counts the keys of a range. `remove` deletes them, or returns undefined if a key has been created there since.
+ * Counts the keys of a range, and names the first ones. `remove` deletes them, or returns undefined if a key has been created there since.
  * @param {Range} range
  */
 export async function planDeletion(range) {
-  const { count = 0, header } = await call("/v3/kv/range", { ...range, count_only: true });
+  /** @type {{count?: string, kvs?: Stored[], header: {revision: string}}} */
+  const { count = "0", kvs = [], header } = await call("/v3/kv/range", { ...range, keys_only: true, limit: PAGE_KEYS });
   const compare = [{ ...range, target: "CREATE", result: "LESS", create_revision: `${BigInt(header.revision) + 1n}` }];
   async function remove() {
     const { succeeded, header, responses } = await transact({ compare, success: [{ request_delete_range: range }] });
     return succeeded ? { deleted: BigInt(responses[0].response_delete_range.deleted ?? 0), revision: BigInt(header.revision) } : undefined;
   }
-  return { count: BigInt(count), remove };
+  return { count: BigInt(count), names: kvs.map(({ key }) => fromBase64(key)), remove };
 }
 
 /**
