@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { base64, openConsole, screenshot, startCluster, startMember, until } from './harness.js';
+import { assertAccessible, base64, openConsole, screenshot, startCluster, startMember, until } from './harness.js';
 
 test('the view of the cluster', async (t) => {
   const members = await startCluster(t);
@@ -48,6 +48,7 @@ test('the view of the cluster', async (t) => {
     });
     assert.equal(await page.locator('figure canvas').count(), 2);
     await screenshot(page, 'cluster');
+    await assertAccessible(page);
   });
 
   await t.test('keeps the id of a member on one line of a narrow screen', async () => {
@@ -55,6 +56,7 @@ test('the view of the cluster', async (t) => {
     await page.setViewportSize({ width: 390, height: 800 });
     await until('one line', () => region('Members').locator('code').first().evaluate((id) => id.getClientRects().length === 1));
     await screenshot(page, 'cluster-narrow');
+    await assertAccessible(page);
     await page.setViewportSize(wide);
   });
 
@@ -80,22 +82,25 @@ test('the view of the cluster', async (t) => {
     const alarm = (action) => until(action, () => own.call('/v3/maintenance/alarm', { action, memberID: ids[1], alarm: 'NOSPACE' }));
     await region('Problems').getByText('No member sees a problem.').waitFor();
     await alarm('ACTIVATE');
-    await region('Problems').getByRole('alert').filter({ hasText: /^m1, m2, m3: alarms.nospace.*the alarm NOSPACE of m2/ }).waitFor();
+    await region('Problems').getByRole('alert').filter({ hasText: /^m2, as seen by m1, m2, m3: alarms.nospace.*the alarm NOSPACE of m2/ }).waitFor();
     await page.emulateMedia({ colorScheme: 'dark' });
     await screenshot(page, 'cluster-alarm-dark');
     await alarm('DEACTIVATE');
     await region('Problems').getByText('No member sees a problem.').waitFor();
   });
 
-  await t.test('shows that a stopped member falls behind', async () => {
+  await t.test('shows that a stopped member falls behind, and blames no other', async () => {
     await third.stop();
     await until('a write', () => own.put('a', 'c'));
     await whileLeading(own, 'lag', async () => /^not connected,[1-9][\d,]* entr/.test((await cells(third)).slice(3, 5).join()));
-    await region('Problems').getByText(/m2: .*cannot connect to m3 at .*Remedy/).waitFor();
+    await region('Problems').getByText(/^m3, as seen by .*m2: .*cannot connect to m3 at .*Remedy/).waitFor();
     await region('Problems').getByText('m3 was not checked: ').waitFor();
-    assert.deepEqual((await cells(third)).slice(5, 8), ['not checked', '–', '–']);
-    assert.match((await cells(other))[5], /^\w+\.\w+/);
+    await until('both reports', async () => /members\.unreachable, as seen by m1, m2.*not checked,–,–$/.test((await cells(third)).slice(5, 8).join()));
+    assert.equal((await cells(third))[2], 'voter');
+    assert.match((await cells(other))[5], /cannot reach m3$/);
+    assert.doesNotMatch((await cells(other))[5], /unreachable/);
     await screenshot(page, 'cluster-member-down-dark');
+    await assertAccessible(page);
   });
 
   await t.test('works without a majority, and drops its figures when the member is gone', async () => {
@@ -103,6 +108,9 @@ test('the view of the cluster', async (t) => {
     await page.getByRole('alert').filter({ hasText: 'no leader is known' }).waitFor();
     assert.equal(await leader(), 'None');
     await screenshot(page, 'cluster-no-leader-dark');
+    await page.getByRole('link', { name: 'Keys' }).click();
+    await page.getByRole('alert').getByRole('link', { name: 'the state of its members' }).click();
+    await until('the view of the cluster', async () => await leader() === 'None');
     await own.stop();
     await page.getByRole('alert').filter({ hasText: 'Cannot read the status' }).waitFor();
     await region('Problems').getByText('Unknown.').waitFor();
@@ -123,6 +131,7 @@ test('the limits of one member', async (t) => {
     await until('a full child', async () => (await cells('/app/')).join() === '/app/<b>/,2 of 2,26 B,reject');
     await until('a prefix', async () => (await cells('/logs/')).join() === '/logs/,1,10 B of 1.0 KiB,warn');
     await screenshot(page, 'cluster-quotas');
+    await assertAccessible(page);
   });
 
   await t.test('shows that keys fill their share of the memory, until they are compacted', async () => {

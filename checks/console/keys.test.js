@@ -1,7 +1,7 @@
 // The frame and the view of keys, as a user meets them. One member and one browser serve all steps.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { base64, openConsole, screenshot, shell, startMember, until } from './harness.js';
+import { assertAccessible, base64, openConsole, screenshot, shell, startMember, until } from './harness.js';
 
 const PAGE_KEYS = 100;
 const bytes = (text) => Buffer.from(text, 'latin1');
@@ -83,6 +83,7 @@ test('keys', async (t) => {
     assert.equal(await page.locator('.name').textContent(), `odd/${markup}\\xff\\x0a`);
     assert.equal(await page.locator('main img, main script').count(), 0);
     await screenshot(page, 'keys-markup');
+    await assertAccessible(page);
   });
 
   await t.test('shows valid UTF-8 as it is, and names its invisible characters', async () => {
@@ -273,6 +274,7 @@ test('keys', async (t) => {
     await page.reload();
     await see('74 77 6f ff', '.value');
     await screenshot(page, 'keys-deleted');
+    await assertAccessible(page);
     await button('Restore…').click();
     await button('Save').click();
     await holds('undo', bytes('two\xff'));
@@ -303,11 +305,13 @@ test('keys', async (t) => {
     await button('Delete 2 keys').click();
     await button('Delete 3 keys').waitFor();
     await screenshot(page, 'keys-delete');
+    await assertAccessible(page);
     assert.ok(await stored('gone/a'));
     await button('Delete 3 keys').click();
     await see('0 keys', '.browser');
     await member.put('gone/a', 'newer');
     await screenshot(page, 'keys-undo');
+    await assertAccessible(page);
     await undo();
     await holds('gone/b/c', 'x');
     await holds('gone/a', 'newer');
@@ -401,6 +405,7 @@ test('keys', async (t) => {
     await button('Next').click();
     await shows('Page 2', names.slice(100, 200));
     await screenshot(page, 'keys-page');
+    await assertAccessible(page);
     await button('Previous').click();
     await shows('5,000 keys', names.slice(0, 100));
     await search('big/many/499');
@@ -462,6 +467,7 @@ test('keys', async (t) => {
     await member.stop('SIGTERM');
     await page.locator('#offline').waitFor();
     await screenshot(page, 'keys-offline');
+    await assertAccessible(page);
     await member.start();
     await member.put('restart', 'after');
     await see('after', '.value');
@@ -491,11 +497,13 @@ test('keys', async (t) => {
     await logIn('wrong');
     await see('invalid user ID or password', 'dialog');
     await screenshot(page, 'login');
+    await assertAccessible(page);
     await logIn('right');
     await see('1 key', '.browser');
     assert.equal(await page.getByLabel('Prefix').inputValue(), 'shared/');
     assert.equal(await page.getByRole('alert').count(), 0);
     await screenshot(page, 'keys-permitted');
+    await assertAccessible(page);
     await button('span/b up to span/m').click();
     await row('span/').click();
     await row('b').waitFor();

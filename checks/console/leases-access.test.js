@@ -1,7 +1,7 @@
 // The views of leases and locks, and of users and roles. They share a member and a browser, to save time.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { base64, openConsole, screenshot, startMember, until } from './harness.js';
+import { assertAccessible, base64, openConsole, screenshot, startMember, until } from './harness.js';
 
 const HTML = '<img src=x onerror=alert(1)>';
 
@@ -22,6 +22,7 @@ test('the views of leases and of access', async (t) => {
     for (const colorScheme of ['dark', 'light']) {
       await page.emulateMedia({ colorScheme });
       await screenshot(page, `${name}-${colorScheme}`);
+      await assertAccessible(page);
     }
     assert.equal(await page.locator('main img').count(), 0);
   }
@@ -79,7 +80,7 @@ test('the views of leases and of access', async (t) => {
     await page.getByRole('alert').filter({ hasText: 'hexadecimal digits' }).waitFor();
   });
 
-  await t.test('looks for locks in one page of keys, and sorts no large range', async () => {
+  await t.test('looks for locks with a prefix, and sorts no large range', async () => {
     for (let i = 0; i < 11; i++) {
       const success = Array.from({ length: 100 }, (_, j) => ({ request_put: { key: base64(`many/${i}-${j}`) } }));
       await member.call('/v3/kv/txn', { success });
@@ -88,10 +89,7 @@ test('the views of leases and of access', async (t) => {
     await open('#/leases');
     await page.getByLabel('Name begins with').fill('many');
     await page.keyboard.press('Enter');
-    await page.getByText('up to many/3-99').waitFor();
-    await press('button', 'Search further');
-    await page.getByText('up to many/8-99').waitFor();
-    await press('button', 'Search further');
+    await page.getByText('1 found in 1,101 keys with the prefix many').waitFor();
     await press('link', 'many0');
     await page.getByRole('cell', { name: HTML }).waitFor();
     await open('#/leases?lock=many');

@@ -106,6 +106,25 @@ export async function call(path, request, signal) {
 }
 
 /**
+ * Like `call`, but stops reading a response that exceeds a size, and then returns no `response`.
+ * @param {string} path
+ * @param {object} request
+ * @param {number} bytesMax
+ * @param {AbortSignal} signal
+ * @returns {Promise<{response?: any, bytes: number}>}
+ */
+export async function callUpTo(path, request, bytesMax, signal) {
+  const reader = /** @type {ReadableStream<Uint8Array>} */ ((await send(path, request, signal)).body).getReader();
+  const decoder = new TextDecoder();
+  let [text, bytes] = ["", 0];
+  for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
+    if ((bytes += piece.value.length) > bytesMax) return reader.cancel().then(() => ({ bytes }));
+    text += decoder.decode(piece.value, { stream: true });
+  }
+  return { response: JSON.parse(text), bytes };
+}
+
+/**
  * Passes on the `result` of each message until the stream ends. Rejects if it fails or is aborted.
  * @param {string} path
  * @param {object} request

@@ -19,8 +19,11 @@ import { quotas } from "./quotas.js";
 
 const INTERVAL_MILLIS = 2000;
 
+/** Returns the names by hexadecimal id. @param {Member[]} members */
+const namesOf = (members) => new Map(members.map((member) => [hex(member.ID), member.name || hex(member.ID)]));
+
 /** @param {Member[]} members @param {string} id hexadecimal */
-const nameOf = (members, id) => members.find((member) => hex(member.ID) === id)?.name || id;
+const nameOf = (members, id) => namesOf(members).get(id) ?? id;
 
 /** @param {Metrics | undefined} metrics */
 const sourceOf = (metrics) => select(metrics, "etcd_server_id")[0]?.labels.server_id;
@@ -81,14 +84,15 @@ function memberTable(status, members, metrics, reports) {
     const connected = select(metrics, "etcd_network_active_peers", { Remote: id })[0]?.value;
     const lag = select(metrics, "quorate_follower_lag_entries", { To: id })[0]?.value;
     const link = connected ? "connected" : h("span", { class: "bad" }, "not connected");
-    const voter = member.ID === status.leader ? h("strong", {}, "leader") : status.leader ? "follower" : "voter";
+    const seen = id === own || connected || reports?.some((report) => report.id === id && !report.notChecked);
+    const voter = member.ID === status.leader ? h("strong", {}, "leader") : status.leader && seen ? "follower" : "voter";
     return [
       member.name || h("span", { class: "muted" }, "not started"),
       h("code", {}, id),
       member.isLearner ? "learner" : voter,
       id === own ? "this member" : metrics ? link : "unknown",
       member.ID === status.leader ? "–" : Number.isFinite(lag) ? entries(lag) : h("span", { class: "muted" }, "unknown"),
-      ...reportCells(reports?.find((report) => report.id === id)),
+      ...reportCells(id, reports ?? [], namesOf(members)),
       h("div", {}, [member.clientURLs, member.peerURLs].map((urls) => h("div", {}, urls?.join(" ") || "–"))),
     ];
   });
@@ -109,7 +113,7 @@ function instanceTable(status, members, reports) {
     member.name || "–",
     h("code", {}, hex(member.ID)),
     member.ID === status.leader ? h("strong", {}, "leader") : "instance",
-    ...reportCells(reports?.find((report) => report.id === hex(member.ID))),
+    ...reportCells(hex(member.ID), reports ?? [], namesOf(members)),
     member.clientURLs?.join(" ") || "–",
   ]);
   return [
@@ -152,7 +156,7 @@ export function show(root, signal) {
     update(failures, ...alerts);
     update(cards, ...(status ? summary(status, members, metrics) : []));
     update(list, ...(status ? memberTable(status, members, metrics, reports) : [note("Unknown.")]));
-    update(found, ...(reports?.length ? problemList(reports, (id) => nameOf(members, id)) : [note("Unknown.")]));
+    update(found, ...(reports?.length ? problemList(reports, namesOf(members)) : [note("Unknown.")]));
     const { rates, latencies } = previous && metrics && sourceOf(previous) === sourceOf(metrics)
       ? traffic(previous, metrics) : { rates: [null, null, null], latencies: [null, null] };
     addRates(Date.now() / 1000, rates);

@@ -99,7 +99,7 @@ export function showKey(root, bytes, rights, signal) {
       if (found.mod_revision === stored?.mod_revision) return;
       stored = found;
       draw();
-    }).then(() => fill(lookup, " No earlier value was found."), (error) => fill(lookup, cannot("look for an earlier value", error)));
+    }).then(() => fill(lookup, " A search of 10 seconds in the uncompacted history found no earlier value."), (error) => fill(lookup, cannot("look for an earlier value", error)));
   }
 
   async function readTime() {

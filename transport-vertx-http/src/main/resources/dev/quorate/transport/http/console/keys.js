@@ -6,13 +6,16 @@ import { askToDelete, editors, keysText, openEditor } from "./edit.js";
 import { showKey } from "./key.js";
 import { failure as cannot } from "./parts.js";
 import { ALL_KEYS, covers, readRights } from "./rights.js";
-import { searchNames } from "./search.js";
+import { matcher, scan, scopeOf } from "./search.js";
 import { follow, rangeOf, readPage, SLASH, ZERO } from "./store.js";
 import { importButton, transferButtons } from "./transfer.js";
 
 /** @typedef {import("./store.js").Range} Range */
 
 const INDENT_LEVELS = 8;
+
+/** The prefix that the form for a new key has proposed. Like the form, it outlives the view. */
+let proposed = "";
 
 /** @param {Uint8Array} key */
 const folderOf = (key) => key.slice(0, key.lastIndexOf(SLASH) + 1);
@@ -39,7 +42,7 @@ function moveByKeyboard(tree) {
 /**
  * @param {HTMLElement} root
  * @param {AbortSignal} signal
- * @param {URLSearchParams} parameters `key`, `prefix` and `part`, all optional
+ * @param {URLSearchParams} parameters `key`, `prefix`, `part` and `values`, all optional
  */
 export function show(root, signal, parameters) {
   /** @type {Uint8Array} */
@@ -51,13 +54,15 @@ export function show(root, signal, parameters) {
   /** @type {string[]} The first key of each page after the first one, up to the page that is shown. */
   let starts = history.state?.starts ?? [];
   let part = parameters.get("part") ?? "";
+  let values = parameters.has("values");
   /** @type {Promise<import("./rights.js").Rights> | undefined} Read after the first request, which may need a login. */
   let known;
   const rights = () => (known ??= readRights(signal));
   let listing = new AbortController();
   let showing = new AbortController();
   const search = h("input", { type: "search", class: "mono", placeholder: "Prefix", "aria-label": "Prefix", spellcheck: "false" });
-  const contains = h("input", { type: "search", class: "mono", placeholder: "Part of a name", "aria-label": "Part of a name", spellcheck: "false", value: part });
+  const contains = h("input", { type: "search", class: "mono", spellcheck: "false", value: part });
+  const inValues = h("input", { type: "checkbox", checked: values, onchange: nameField });
   const creation = button("New key", create, { class: "primary" });
   const offers = h("div", { class: "actions", hidden: true });
   const tree = h("div", { class: "tree", role: "navigation", "aria-label": "Keys" });
@@ -67,8 +72,12 @@ export function show(root, signal, parameters) {
   const detail = h("section", { class: "card", "aria-label": "Key" });
 
   const address = (to = prefix, chosen = key, text = part) =>
-    `#/keys?${new URLSearchParams({ prefix: display(to), key: display(chosen), ...(text && { part: text }) })}`;
+    `#/keys?${new URLSearchParams({ prefix: display(to), key: display(chosen), ...(text && { part: text }), ...(text && values && { values: "1" }) })}`;
   const remember = (replace = address() === location.hash) => history[replace ? "replaceState" : "pushState"]({ starts, within }, "", address());
+
+  function nameField() {
+    contains.ariaLabel = contains.placeholder = inValues.checked ? "Part of a name or value" : "Part of a name";
+  }
 
   /** @param {Uint8Array} to @param {string} [text] a part of a name to search for @param {true} [replace] adds no step for Back */
   function browse(to, text = "", replace) {
@@ -76,6 +85,7 @@ export function show(root, signal, parameters) {
     [search.value, contains.value] = [display(prefix), part];
     remember(replace);
     list();
+    if (!key.length) choose(key);
   }
 
   /** @param {Uint8Array} chosen empty for none */
@@ -84,14 +94,26 @@ export function show(root, signal, parameters) {
     showing.abort();
     showing = new AbortController();
     for (const row of tree.querySelectorAll("a")) row.ariaCurrent = row.dataset.id === `key ${toBase64(key)}` ? "true" : null;
-    const editor = editors.get("");
     if (key.length) showKey(detail, key, rights, AbortSignal.any([signal, showing.signal]));
-    else if (editor) fill(detail, h("h2", {}, "New key"), editor);
+    else if (editors.has("")) showDraft();
     else fill(detail, h("p", { class: "muted empty" }, "Choose a key to see its value and history. The arrow keys move through the tree."));
   }
 
+  function propose() {
+    proposed = display(prefix);
+    openEditor("", prefix);
+  }
+
+  /** An untouched form follows the open folder. One with input stays as it is, and says where it comes from. */
+  function showDraft() {
+    if (proposed !== display(prefix) && !editors.get("")?.dataset.changed) propose();
+    const elsewhere = proposed !== display(prefix) &&
+      h("p", { class: "warn", role: "status" }, `You began this key in ${proposed || "the top folder"}, not in the open folder. Check its name.`);
+    fill(detail, h("h2", {}, "New key"), elsewhere, editors.get(""));
+  }
+
   function create() {
-    if (!editors.has("")) openEditor("", prefix);
+    if (!editors.has("")) propose();
     choose(new Uint8Array());
     remember();
     const name = detail.querySelector("input");
@@ -203,10 +225,18 @@ export function show(root, signal, parameters) {
     if (part) {
       footer.ariaBusy = null;
       const depth = tree.childElementCount;
-      return searchNames(all, part, footer, current, (keys) => {
+      const matches = matcher(part);
+      const scope = `${scopeOf(prefix)}${within ? " in your range" : ""}, by name${values ? " and value" : ""}`;
+      return scan({ ...all, keys_only: !values }, scope, footer, current, (page) => {
+        const rows = matches(page).map(({ key: found, excerpt }) => {
+          const link = row("key", found, display(found.slice(folderOf(prefix).length)) || display(found), depth);
+          if (excerpt) link.firstElementChild?.append(" ", h("small", { class: "muted excerpt" }, excerpt));
+          return link;
+        });
         fill(failure);
-        tree.append(...keys.map((found) => row("key", found, display(found.slice(folderOf(prefix).length)) || display(found), depth)));
+        tree.append(...rows);
         applyRights();
+        return rows.length;
       }, fail);
     }
 
@@ -249,6 +279,7 @@ export function show(root, signal, parameters) {
   function submit(event) {
     event.preventDefault();
     if (search.value !== display(prefix)) within = undefined;
+    values = inValues.checked;
     browse(parse(search.value), contains.value);
   }
 
@@ -261,8 +292,10 @@ export function show(root, signal, parameters) {
   });
   moveByKeyboard(tree);
   search.value = display(prefix);
-  const top = h("form", { class: "actions", role: "search", onsubmit: submit }, search, creation, h("div", { class: "actions" }, contains, h("button", {}, "Search")));
-  fill(root, h("section", { class: "card browser" }, top, offers, h("div", { class: "rows" }, tree, failure), footer, transfers), detail);
+  nameField();
+  const finding = h("div", { class: "actions" }, contains, h("label", { class: "in-values" }, inValues, "In values"), h("button", {}, "Search"));
+  const top = h("form", { class: "actions", role: "search", onsubmit: submit }, search, creation, finding);
+  fill(root, h("h1", { class: "unseen" }, "Keys"), h("section", { class: "card browser" }, top, offers, h("div", { class: "rows" }, tree, failure), footer, transfers), detail);
   choose(key);
   list();
 }

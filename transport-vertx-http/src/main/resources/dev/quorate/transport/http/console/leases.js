@@ -3,8 +3,8 @@
 import { call } from "./api.js";
 import { display, fromBase64, keyLink, parse } from "./bytes.js";
 import { h } from "./dom.js";
-import { leaseLink, lockLink, lockQueue, lockSearch, participant } from "./locks.js";
-import { failure, hex, loading, note, number, paged, section, table } from "./parts.js";
+import { leaseIds, leaseLink, lockLink, lockQueue, lockSearch, participant } from "./locks.js";
+import { failure, loading, note, number, paged, section, table } from "./parts.js";
 
 /** @typedef {{TTL?: string, grantedTTL?: string, keys?: string[]}} Time */
 
@@ -52,8 +52,7 @@ async function lease(id, signal) {
 
 /** @param {AbortSignal} signal */
 function overview(signal) {
-  /** @type {Promise<string[]>} */
-  const ids = call("/v3/lease/leases", {}, signal).then(({ leases = [] }) => leases.map((/** @type {{ID: string}} */ { ID }) => hex(ID)));
+  const ids = leaseIds(signal);
   const input = h("input", { required: true, spellcheck: "false" });
   const form = h("form", { class: "actions" }, h("label", {}, "Hexadecimal id ", input), h("button", {}, "Open lease"));
   form.addEventListener("submit", (event) => {
@@ -61,7 +60,7 @@ function overview(signal) {
     location.hash = `#/leases?lease=${encodeURIComponent(input.value.trim())}`;
   });
   return [
-    section("Locks and elections", lockSearch(ids.catch(() => undefined), signal)),
+    section("Locks and elections", lockSearch(ids, signal)),
     section("All leases", form, note("To list the leases, a user must be allowed to read all their keys."), loading("list the leases",
       async () => [paged("leases", await ids, (page) => leaseTable(page, signal))])),
   ];

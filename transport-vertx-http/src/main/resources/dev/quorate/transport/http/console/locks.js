@@ -2,12 +2,13 @@
 // the lowest create revision holds the lock, or leads.
 import { call } from "./api.js";
 import { display, fromBase64, isBinary, keyLink, parse, prefixEnd, textOf, toBase64 } from "./bytes.js";
-import { h, repeat } from "./dom.js";
-import { failure, hex, loading, note, number, paged, section, table, update } from "./parts.js";
+import { fill, h, repeat } from "./dom.js";
+import { failure, hex, note, number, paged, section, table, update } from "./parts.js";
+import { scan, scopeOf } from "./search.js";
+import { rangeOf } from "./store.js";
 
 /** @typedef {{key: string, create_revision: string, lease?: string, value?: string}} KeyValue */
 
-const SEARCH_KEYS = 500;
 const QUEUE_KEYS = 50;
 /** To sort by create revision, the server reads all keys of the queue. */
 const SORTED_KEYS_MAX = 1000;
@@ -27,46 +28,49 @@ export function participant(key) {
   return slash >= 0 && /^-?[1-9a-f][0-9a-f]{0,15}$/.test(lease) ? { name: key.subarray(0, slash), lease } : undefined;
 }
 
+/** @param {AbortSignal} signal @returns {Promise<string[]>} hexadecimal */
+export const leaseIds = (signal) =>
+  call("/v3/lease/leases", {}, signal).then(({ leases = [] }) => leases.map((/** @type {{ID: string}} */ { ID }) => hex(ID)));
+
 /**
- * Returns a form that looks for locks, in one page of keys at a time.
- * @param {Promise<string[] | undefined>} leases the ids, if the user may list them @param {AbortSignal} signal
+ * Returns a form that looks for locks among the names of all keys.
+ * @param {Promise<string[]>} initial the ids of the leases, for the first search @param {AbortSignal} signal
  */
-export function lockSearch(leases, signal) {
-  const known = leases.then((ids) => ids && new Set(ids));
+export function lockSearch(initial, signal) {
   const input = h("input", { spellcheck: "false" });
   const form = h("form", { class: "actions" }, h("label", {}, "Name begins with ", input), h("button", {}, "Find locks"));
-  const results = h("div", { tabindex: "-1" });
+  const results = h("div");
+  let searching = new AbortController();
 
-  /** @param {Uint8Array} from @param {Uint8Array} end */
-  const search = (from, end) => results.replaceChildren(loading("look for locks", async () => {
-    /** @type {{kvs?: KeyValue[], more?: boolean}} */
-    const { kvs = [], more } = await call("/v3/kv/range",
-      { key: toBase64(from), range_end: toBase64(end), limit: SEARCH_KEYS, keys_only: true }, signal);
-    const ids = await known; // a range without values has no leases either
-    const keys = kvs.map((kv) => fromBase64(kv.key));
-    const names = new Map(keys.map(participant).flatMap((found) =>
-      found && (ids?.has(found.lease) ?? true) ? [[toBase64(found.name), found.name]] : []));
-    const list = paged("locks", [...names.values()], (page) => table([ids ? "Name" : "Possible name"], page.map((name) => [lockLink(name)])));
-    if (!more) return [list];
-    const last = keys[keys.length - 1];
-    const further = h("button", { type: "button" }, "Search further");
-    further.addEventListener("click", () => {
-      search(Uint8Array.from([...last, 0]), end);
-      results.focus();
-    });
-    return [list, h("p", { class: "actions" }, further, h("span", { class: "muted" }, `Only ${SEARCH_KEYS} keys were searched, up to ${display(last)}`))];
-  }));
-
-  const start = () => {
+  /** @param {Promise<string[]>} leases fails if the user may not list them */
+  async function search(leases) {
+    searching.abort();
+    searching = new AbortController();
+    const current = AbortSignal.any([signal, searching.signal]);
     const prefix = parse(input.value);
-    if (prefix.length) search(prefix, prefixEnd(prefix));
-    else search(Uint8Array.of(0), Uint8Array.of(0));
-  };
+    const [list, failed, footer] = [h("div"), h("div"), h("p", { class: "actions" }, "Loading…")];
+    fill(results, list, failed, footer);
+    const ids = await leases.then((all) => new Set(all), () => undefined); // a range without values has no leases either
+    /** @type {Map<string, Uint8Array>} */
+    const names = new Map();
+    scan({ ...rangeOf(prefix), keys_only: true }, scopeOf(prefix), footer, current, (kvs) => {
+      const before = names.size;
+      for (const found of kvs.map((kv) => participant(fromBase64(kv.key)))) {
+        if (found && (ids?.has(found.lease) ?? true)) names.set(toBase64(found.name), found.name);
+      }
+      fill(failed);
+      if (names.size > before) {
+        fill(list, paged("locks", [...names.values()], (page) => table([ids ? "Name" : "Possible name"], page.map((name) => [lockLink(name)]))));
+      }
+      return names.size - before;
+    }, (error) => fill(failed, failure("look for locks", error)));
+  }
+
   form.addEventListener("submit", (event) => {
     event.preventDefault();
-    start();
+    search(leaseIds(signal)); // a lock may have a lease that is newer than the view
   });
-  start();
+  search(initial);
   return h("div", {}, form, note("A user must be allowed to read all keys that begin with this text."), results);
 }
 

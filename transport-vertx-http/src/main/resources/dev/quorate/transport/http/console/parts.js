@@ -14,8 +14,8 @@ export const number = (count) => BigInt(count ?? 0).toLocaleString("en-US");
 /** @param {string} text */
 export const note = (text) => h("p", { class: "muted" }, text);
 
-/** @param {string} title @param {Content[]} content */
-export const section = (title, ...content) => h("section", { class: "card", "aria-label": title }, h("h2", {}, title), ...content);
+/** It can take the focus, so that the keyboard can scroll a wide table. @param {string} title @param {Content[]} content */
+export const section = (title, ...content) => h("section", { class: "card", "aria-label": title, tabindex: 0 }, h("h2", {}, title), ...content);
 
 /** @param {string[]} headings @param {Content[][]} rows the first cell names its row */
 export function table(headings, rows) {
@@ -29,6 +29,9 @@ export function failure(what, error) {
   if (isRefusal(error)) return note(`Your roles do not allow you to ${what}.`);
   const alert = problem(error);
   alert.prepend(`Cannot ${what}. `);
+  if (/timed out|no leader|deadline exceeded/.test(String(error))) {
+    alert.append(". The cluster may have lost its quorum: see ", h("a", { href: "#/cluster" }, "the state of its members"), ".");
+  }
   return alert;
 }
 

@@ -2,37 +2,61 @@
 import { h, size } from "./dom.js";
 import { note } from "./parts.js";
 
-/** @typedef {{code: string, cause: string, remedy: string, since: string, ended: string, details: string}} Problem */
+/** @typedef {{code: string, subject: string, cause: string, remedy: string, since: string, ended: string, details: string}} Problem */
 /** @typedef {{id: string, version: string, size: number, notChecked: string, problems: Problem[]}} Report */
 
 /** @param {string} text */
 const time = (text) => new Date(text).toLocaleString();
 
-/** Returns the problems, version and size for the row of a member. @param {Report | undefined} report */
-export function reportCells(report) {
-  if (!report || report.notChecked) return [h("span", { class: "warn" }, "not checked"), "–", "–"];
-  const codes = [...new Set(report.problems.filter((one) => !one.ended).map((one) => one.code))];
-  return [h("span", { class: codes.length ? "bad" : "good" }, codes.join(", ") || "none"), report.version, size(report.size)];
+/**
+ * Returns the problems, version and size for the row of a member. A problem belongs to the member that it is about,
+ * which need not be the one that reports it.
+ * @param {string} id @param {Report[]} reports @param {Map<string, string>} names of all members, by id
+ */
+export function reportCells(id, reports, names) {
+  const open = reports.flatMap((report) => report.problems.filter((one) => !one.ended)
+    .map(({ code, subject }) => ({ code, by: report.id, about: names.has(subject) ? subject : report.id })));
+  const list = (/** @type {string[]} */ ids) => [...new Set(ids)].map((one) => names.get(one) ?? one).sort().join(", ");
+  const own = open.filter((one) => one.about === id);
+  const lines = [...new Set(own.map((one) => one.code))].map((code) => {
+    const reporters = own.filter((one) => one.code === code).map((one) => one.by);
+    return h("div", { class: "bad" }, code, !reporters.includes(id) && `, as seen by ${list(reporters)}`);
+  });
+  const report = reports.find((one) => one.id === id && !one.notChecked);
+  if (!report) return [h("div", {}, lines, h("div", { class: "warn" }, "not checked")), "–", "–"];
+  const missed = list(open.filter((one) => one.by === id && one.about !== id && one.code === "members.unreachable").map((one) => one.about));
+  const state = lines.length ? lines : !missed && h("div", { class: "good" }, "none");
+  return [h("div", {}, state, missed && h("div", { class: "muted" }, `cannot reach ${missed}`)), report.version, size(report.size)];
 }
 
-/** Lists a problem once, even if several members have it, as they have an alarm. @param {Report[]} reports @param {(id: string) => string} nameOf */
-export function problemList(reports, nameOf) {
+/**
+ * Lists a problem once, even if several members have it, as they have an alarm.
+ * @param {Report[]} reports @param {Map<string, string>} names of all members, by id
+ */
+export function problemList(reports, names) {
+  const nameOf = (/** @type {string} */ id) => names.get(id) ?? id;
   /** @type {Map<string, Problem & {names: string[]}>} */
   const merged = new Map();
   for (const { id, problems } of reports) {
     for (const one of problems) {
-      const key = JSON.stringify([one.code, one.cause, one.details, one.remedy, !one.ended]);
+      const key = JSON.stringify([one.code, names.get(one.subject), one.cause, one.details, one.remedy, !one.ended]);
       merged.set(key, { ...one, ...merged.get(key), names: [...merged.get(key)?.names ?? [], nameOf(id)].sort() });
     }
   }
-  const all = [...merged.values()].map((one) => ({ ...one, cause: one.cause + (one.details && `: ${one.details}`), where: one.names.join(", ") }));
+  const all = [...merged.values()].map((one) => {
+    const reporters = one.names.join(", ");
+    const about = names.get(one.subject) ?? reporters;
+    return { ...one, cause: one.cause + (one.details && `: ${one.details}`), where: about === reporters ? about : `${about}, as seen by ${reporters}` };
+  });
+  const fine = [...names.keys()].every((id) => reports.some((one) => one.id === id)) ? "No member sees a problem."
+    : `${reports.map((one) => nameOf(one.id)).join(", ")} reported no problem. The other members were not checked.`;
   const open = [
     ...all.filter((one) => !one.ended).map((one) => h("p", { class: "problem", role: "alert" },
       h("strong", {}, one.where), ": ", h("code", {}, one.code), ` since ${time(one.since)}: ${one.cause}. Remedy: ${one.remedy}.`)),
     ...reports.filter((one) => one.notChecked).map((one) => h("p", { class: "warn" }, h("strong", {}, nameOf(one.id)), ` was not checked: ${one.notChecked}.`)),
   ];
   return [
-    ...(open.length ? open : [h("p", { class: "good" }, "No member sees a problem.")]),
+    ...(open.length ? open : [h("p", { class: "good" }, fine)]),
     ...all.filter((one) => one.ended).map((one) => note(`${one.where}, from ${time(one.since)} to ${time(one.ended)}: ${one.cause}.`)),
   ];
 }

@@ -1,55 +1,103 @@
-// The search for a part of a name. The API has no such call, so the page reads the names and compares them.
+// Searches through keys. The API has no such call, so the page reads the keys and compares them.
 
-import { call } from "./api.js";
-import { display, fromBase64, parse, textOf, toBase64 } from "./bytes.js";
-import { button, fill, h } from "./dom.js";
+import { callUpTo } from "./api.js";
+import { display, fromBase64, parse, textOf, toBase64, utf8 } from "./bytes.js";
+import { afterClick, button, fill, h, isRefusal } from "./dom.js";
 import { keysText } from "./edit.js";
 import { number } from "./parts.js";
 
+/** @typedef {{key: string, value?: string}} KeyValue */
+/** @typedef {{key: Uint8Array, excerpt?: string}} Match */
+
 const PAGE_KEYS = 1000;
-/** The search pauses after so many further matches. */
+/** The server limits a response only by its number of keys. A larger one is dropped, and read again in smaller pages. */
+const PAGE_BYTES = 4 * 1024 * 1024;
+/** A search pauses after so many further matches. */
 const MATCHES = 100;
+const EXCERPT_CHARACTERS = 20;
+
+/**
+ * Reads a range page by page, and keeps no page. Says how far it has come, and lets the user stop and continue it.
+ * @param {import("./store.js").Range & {keys_only: boolean}} range
+ * @param {string} scope follows "found in 5 keys", and says which keys these are
+ * @param {HTMLElement} footer gets the progress and the button
+ * @param {AbortSignal} signal
+ * @param {(page: KeyValue[]) => number} onPage returns the number of matches
+ * @param {(error: unknown) => void} onFailure
+ */
+export function scan(range, scope, footer, signal, onPage, onFailure) {
+  const status = h("span", { class: "muted search-status", role: "status" });
+  const progress = h("progress", { "aria-label": "Keys searched" });
+  let [from, searched, total, found, limit] = [range.key, 0, 0, 0, range.keys_only ? PAGE_KEYS : 1];
+
+  /** @param {string} state of a search that has not reached the end */
+  function report(state) {
+    const result = `${number(found)} found in ${from ? `${number(searched)} of ` : ""}${keysText(BigInt(total))}${scope}`;
+    status.textContent = !from ? result : searched ? `${state}: ${result}` : `${state}: no keys searched yet`;
+  }
+
+  async function run() {
+    const stop = new AbortController();
+    const both = AbortSignal.any([signal, stop.signal]);
+    let refused = false;
+    report("Searching");
+    fill(footer, status, progress, button("Stop", () => stop.abort(), { "data-id": "search" }));
+    try {
+      for (const enough = found + MATCHES; from && found < enough; ) {
+        const { response, bytes } = await callUpTo("/v3/kv/range", { ...range, key: from, limit }, limit > 1 ? PAGE_BYTES : Infinity, both);
+        await afterClick();
+        both.throwIfAborted();
+        limit = !response ? 1 : bytes < PAGE_BYTES / 3 ? Math.min(2 * limit, PAGE_KEYS) : limit;
+        if (!response) continue;
+        /** @type {{kvs?: KeyValue[], count?: string, more?: boolean}} */
+        const { kvs = [], count = "0", more } = response;
+        found += onPage(kvs);
+        total = searched + Number(count);
+        searched += kvs.length;
+        from = more ? btoa(`${atob(kvs[kvs.length - 1].key)}\0`) : "";
+        progress.value = more ? searched / total : 1;
+        report("Searching");
+      }
+    } catch (error) {
+      refused = isRefusal(error);
+      if (!both.aborted) onFailure(error);
+    }
+    report("Not finished");
+    if (!signal.aborted) fill(footer, status, from !== "" && !refused && button("Search further", run, { "data-id": "search" }));
+  }
+  run();
+}
 
 /** @param {Uint8Array} bytes */
 const folded = (bytes) => (textOf(bytes) ?? display(bytes)).toLowerCase().normalize();
 
 /**
- * Reads the names of a range page by page, and passes on those that contain a text, in any case.
- * @param {import("./store.js").Range} range
+ * Returns a function that selects the keys whose name or value contains a text, in any case.
  * @param {string} part may have escapes
- * @param {HTMLElement} footer gets the progress, and the button that stops or continues the search
- * @param {AbortSignal} signal
- * @param {(keys: Uint8Array[]) => void} onMatches
- * @param {(error: unknown) => void} onFailure
+ * @returns {(page: KeyValue[]) => Match[]}
  */
-export function searchNames(range, part, footer, signal, onMatches, onFailure) {
-  const forms = [part.toLowerCase(), folded(parse(part))];
-  const status = h("span", { class: "muted", role: "status" }, "Searching…");
-  let [from, searched, found] = [range.key, 0, 0];
+export function matcher(part) {
+  const bytes = parse(part);
+  const forms = [part.toLowerCase(), folded(bytes)];
+  const literals = [part, textOf(bytes) ?? part].map((text) => text.normalize().replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
+  const pattern = new RegExp(literals.join("|"), "iu");
+  const binary = atob(toBase64(bytes));
+  const lenient = new TextDecoder(); // a binary value may contain text
 
-  async function run() {
-    const stop = new AbortController();
-    const both = AbortSignal.any([signal, stop.signal]);
-    fill(footer, status, button("Stop", () => stop.abort(), { "data-id": "search" }));
-    try {
-      for (const enough = found + MATCHES; from && found < enough; ) {
-        /** @type {{kvs?: {key: string}[], count?: string, more?: boolean}} */
-        const { kvs = [], count = "0", more } = await call("/v3/kv/range", { ...range, key: from, keys_only: true, limit: PAGE_KEYS }, both);
-        both.throwIfAborted();
-        const keys = kvs.map(({ key }) => fromBase64(key));
-        const matches = keys.filter((key) => forms.some((form) => folded(key).includes(form)));
-        onMatches(matches);
-        found += matches.length;
-        const total = keysText(BigInt(searched) + BigInt(count));
-        searched += keys.length;
-        status.textContent = `${number(found)} found in ${more ? `${number(searched)} of ` : ""}${total}`;
-        from = more ? toBase64(Uint8Array.from([...keys[keys.length - 1], 0])) : "";
-      }
-    } catch (error) {
-      if (!both.aborted) onFailure(error);
-      if (!searched) status.textContent = "No keys searched";
-    }
-    if (!signal.aborted) fill(footer, status, from !== "" && button("Search further", run, { "data-id": "search" }));
+  /** Returns the first match with the text around it. @param {string} value */
+  function excerptOf(value) {
+    const text = lenient.decode(fromBase64(value)).normalize();
+    const match = pattern.exec(text);
+    if (!match) return atob(value).includes(binary) ? display(bytes) : undefined;
+    const [start, end] = [Math.max(0, match.index - EXCERPT_CHARACTERS), match.index + match[0].length + EXCERPT_CHARACTERS];
+    return `${start ? "…" : ""}${display(utf8(text.slice(start, end).replace(/\s+/g, " ").trim()))}${end < text.length ? "…" : ""}`;
   }
-  run();
+
+  return (page) => page.flatMap((stored) => {
+    const [key, excerpt] = [fromBase64(stored.key), stored.value && excerptOf(stored.value)];
+    return excerpt || forms.some((form) => folded(key).includes(form)) ? [{ key, excerpt }] : [];
+  });
 }
+
+/** Names the keys of a search. @param {Uint8Array} prefix */
+export const scopeOf = (prefix) => (prefix.length ? ` with the prefix ${display(prefix)}` : "");
