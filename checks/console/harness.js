@@ -16,7 +16,7 @@ import { chromium } from 'playwright-core';
 const PATIENCE_MILLIS = 60_000;
 
 /** The environment without settings for servers and clients. */
-const environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(ETCD|ETCDCTL|QUORATECTL)_/.test(name)));
+const environment = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(ETCD|ETCDCTL)_/.test(name)));
 
 const running = new Set();
 process.on('exit', () => running.forEach((child) => child.kill('SIGKILL')));
@@ -34,7 +34,7 @@ export const base64 = (data) => Buffer.from(data).toString('base64');
 
 /** Runs a line in bash, with the programs of the distribution on the PATH, and returns its output as bytes. */
 export async function shell(line) {
-  const env = { ...environment, PATH: `${program('')}:${environment.PATH}`, QUORATECTL_DIAL_TIMEOUT: '60s', QUORATECTL_COMMAND_TIMEOUT: '60s' };
+  const env = { ...environment, PATH: `${program('')}:${environment.PATH}`, ETCDCTL_DIAL_TIMEOUT: '60s', ETCDCTL_COMMAND_TIMEOUT: '60s' };
   const cwd = await mkdtemp(join(tmpdir(), 'quorate-console-'));
   const run = promisify(execFile)('bash', ['-c', line], { env, cwd, encoding: 'buffer', timeout: 2 * PATIENCE_MILLIS });
   return (await run.finally(() => rm(cwd, { recursive: true }))).stdout;
