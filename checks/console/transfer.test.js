@@ -130,6 +130,8 @@ test('export, import, copy and rename', async (t) => {
       ['{"key":"a","value":"C:\\x"}', 'invalid escape'],
       ['{"key":"a","value_base64":"?"}', 'malformed Base64'],
       [`{"${MARKUP}":""}`, `unknown field “${MARKUP}”`],
+      [`[${one},\n]`, 'Line 2: remove the comma before ]'],
+      [`// note\n${one}`, 'JSON has no comments'],
       ['- key: a', '--format=yaml'],
       [Buffer.from('{"key":"a","value":"é"}', 'latin1'), 'not valid UTF-8'],
       ['[]', 'The file has no keys'],

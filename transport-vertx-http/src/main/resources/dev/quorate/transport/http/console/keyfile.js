@@ -5,6 +5,8 @@ import { BYTES_MAX, readAll, TooLarge } from "./plan.js";
 
 const FIELDS = ["key", "value", "key_base64", "value_base64"];
 const EXAMPLE = 'an object such as {"key":"a","value":"1"}';
+/** @type {Record<string, string>} The meaning of an unexpected token. */
+const CAUSES = { "": "the file is cut short", '"': "a quote is not closed, or the file is cut short", "/": "JSON has no comments" };
 const BUSY_MILLIS = 100;
 
 /** @param {string} char */
@@ -60,8 +62,8 @@ export async function readFile(file, signal) {
   /** @param {string} cause */
   const fault = (cause) => new Error(`Line ${text.slice(0, at).split(/\r\n?|\n/).length}: ${cause}.`);
   /** @param {string} what */
-  const expected = (what) => fault(!token ? "the file is cut short" : token === '"' ? "a quote is not closed, or the file is cut short"
-    : `expected ${what}, but found “${text.slice(at, at + 20).split(/[\r\n]/)[0]}”`);
+  const expected = (what) => fault(CAUSES[token] ?? (/[\]}]/.test(token[0]) && text.slice(0, at).trimEnd().endsWith(",")
+    ? `remove the comma before ${token}` : `expected ${what}, but found “${text.slice(at, at + 20).split(/[\r\n]/)[0]}”`));
 
   function advance() {
     const { value } = tokens.next();
