@@ -39,7 +39,8 @@ test('a plan changes what it has previewed, or nothing', async (t) => {
     const [before, revision] = await read();
     await page.evaluate(async (overwrite) => {
       const { apply, decide } = await import('./plan.js');
-      await apply(decide(globalThis.plan, overwrite));
+      // The concurrent writer may do to a key just what the plan would.
+      await apply(decide(globalThis.plan, overwrite)).catch((error) => /perhaps through this change/.test(error.message) || Promise.reject(error));
     }, overwrite);
     const [after, last] = await read();
 

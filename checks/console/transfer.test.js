@@ -1,6 +1,6 @@
 // Export, import, copy and rename, through their dialogs.
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -284,6 +284,46 @@ test('export, import, copy and rename', async (t) => {
     await see('The outcome is unknown');
     assert.deepEqual([sent, await stored('lost')], [1, { ab: '2', b: '1' }]);
     await page.unroute('**/v3/kv/txn');
+  });
+
+  for (const [name, cause, targets, answer] of [
+    ['twice', 'the browser repeats the request', {}, (route) => route.continue()],
+    ['merged', 'the browser repeats a request that only deletes', { 'merged/b': '' }, (route) => route.continue()],
+    ['space', 'the member then exceeds its quota', {}, (route) => route.fulfill({ status: 429, json: { message: 'etcdserver: mvcc: database space exceeded' } })],
+  ]) {
+    await t.test(`a written change is not denied if ${cause}`, async () => {
+      await putAll({ [`${name}/a`]: '', ...targets });
+      await open({ key: `${name}/a` });
+      await aim('Rename…', `${name}/b`);
+      await button('Rename 1 key').waitFor();
+      await page.route('**/v3/kv/txn', (route) => member.call('/v3/kv/txn', route.request().postDataJSON()).then(() => answer(route)), { times: 1 });
+      await button('Rename 1 key').click();
+      await see(/Nothing was written|The outcome is unknown/);
+      assert.match(await dialog.textContent(), /The outcome is unknown/);
+      assert.deepEqual(await stored(name), { b: '' });
+    });
+  }
+
+  await t.test('an import reads an edited file that is chosen again', async () => {
+    const file = join(folder, 'edited.json');
+    async function save(count) {
+      await writeFile(file, lines(numbered('edited/', count, `${count}`)));
+      await utimes(file, count, count);
+    }
+    await open({});
+    await button('Import…').click();
+    for (const count of [1, 2]) {
+      await save(count);
+      await page.getByLabel('JSON file').setInputFiles(file);
+      await see(`${count} new`);
+    }
+    await save(3);
+    await button('Preview').click();
+    await see('Choose it again');
+    await page.getByLabel('JSON file').setInputFiles(file);
+    await button('Import 3 keys').click();
+    await see('Imported 3 keys');
+    assert.deepEqual(await stored('edited'), numbered('', 3, '3'));
   });
 
   await t.test('a user with one prefix changes nothing outside it, and gets commands that ask for the password', async () => {

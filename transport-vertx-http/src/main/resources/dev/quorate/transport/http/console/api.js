@@ -3,8 +3,8 @@
 const TIMEOUT_MILLIS = 20_000;
 const NEEDS_LOGIN = /user name is empty|invalid auth token|revision of auth store is old/;
 const TOO_LARGE = /request is too large|too many operations|received message larger than max/;
-/** Others may follow a write, even "too many requests", which also stands for a response without memory. */
-const NO_EFFECT = /permission denied|quota exceeded|database space exceeded/;
+/** Others may follow a write, even "database space exceeded", and "too many requests" for a response without memory. */
+const NO_EFFECT = /permission denied|quota exceeded/;
 
 /** A request that the server has refused without any effect. */
 export class Rejection extends Error {

@@ -56,7 +56,8 @@ function decode(bytes) {
  */
 export async function readFile(file, signal) {
   if (file.size > BYTES_MAX) throw new TooLarge();
-  const text = decode(new Uint8Array(await file.arrayBuffer()));
+  const buffer = await file.arrayBuffer().catch(() => Promise.reject(new Error("The file has changed, or cannot be read. Choose it again.")));
+  const text = decode(new Uint8Array(buffer));
   const tokens = text.matchAll(/"[^"\\\r\n]*(?:\\.[^"\\\r\n]*)*"|\S/g);
   let [token, at] = ["", 0];
   /** @param {string} cause */

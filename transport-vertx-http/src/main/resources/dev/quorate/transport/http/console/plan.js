@@ -143,10 +143,19 @@ export function decide({ entries, rename, empty }, overwrite) {
 
 /**
  * Returns the revision of the change, or undefined if a comparison has failed and nothing was written.
+ * A browser silently repeats a request whose connection breaks, and the repetition then fails because of the first
+ * attempt. So a failure reads one key of the change, and throws if that key is as the change would leave it.
  * @param {Change} change
  * @returns {Promise<string | undefined>}
  */
-export async function apply({ request }) {
-  const { succeeded, header } = await call("/v3/kv/txn", request);
-  return succeeded ? header.revision : undefined;
+export async function apply({ steps, request }) {
+  const put = steps.find(({ kind }) => kind === "new" || kind === "changed");
+  const key = (put ?? steps.find(({ kind }) => kind === "equal")?.source)?.key;
+  const { succeeded, header, responses } = await call("/v3/kv/txn", { ...request, failure: key ? [{ request_range: { key } }] : [] });
+  if (succeeded) return header.revision;
+  const now = responses?.[0].response_range.kvs?.[0];
+  if (key && (now && (now.value ?? "")) === put?.value) {
+    throw new Error("Keys have changed since the preview, perhaps through this change: a browser repeats a request whose connection breaks.");
+  }
+  return undefined;
 }

@@ -184,7 +184,8 @@ function showChange({ verb, plan, instead, source }, input, fields, view) {
     }
   }
 
-  input.oninput = () => (input.files?.length ? preview() : show());
+  // If the user chooses the same file again, perhaps after editing it, the browser reports only "cancel".
+  input.oninput = input.oncancel = () => (input.files?.length ? preview() : show());
 }
 
 /** @param {AbortSignal} view */
