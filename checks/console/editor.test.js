@@ -148,6 +148,50 @@ test('editor', async (t) => {
     }
   });
 
+  await t.test('a BOM stays at the start, once, unless the value becomes empty', async () => {
+    const edits = [['', '# note\n', '\ufeff# note\r\na: 1\r\n'], ['Control+A', '\ufeffb: 2', '\ufeffb: 2'], ['Control+A', '', '']];
+    for (const [i, [keys, typed, saved]] of edits.entries()) {
+      await show(`bom${i}.yaml`, '\ufeffa: 1\r\n');
+      await button('Edit').click();
+      if (keys) await page.keyboard.press(keys);
+      await (typed ? page.keyboard.insertText(typed) : page.keyboard.press('Delete'));
+      await button('Save').click();
+      await button('Save changes').click();
+      await editor.waitFor({ state: 'detached' });
+      assert.equal((await stored(`bom${i}.yaml`)).value ?? '', base64(saved));
+    }
+  });
+
+  await t.test('says if a syntax error is not new, as in a template', async () => {
+    const template = 'a: 1\n{{- if .Values.tls }}\ntls: true\n{{- end }}\n';
+    for (const old of [template, 'a: 1\n']) {
+      await show('values.yaml', old);
+      await button('Edit').click();
+      await editor.fill(`b: 2\n${template}`);
+      await button('Save').click();
+      await button('Save anyway').waitFor();
+      assert.equal(await page.getByText('The stored value has such an error too').count(), old === template ? 1 : 0);
+    }
+  });
+
+  await t.test('says why a text opens as hex', async () => {
+    await show('mixed', 'a\r\nb\n');
+    await button('Edit').click();
+    assert.match(await page.locator('.editor').textContent(), /mixed line ends would change/);
+  });
+
+  await t.test('undoes the deletion of a key without a terminal', async () => {
+    await show('配置/支付.yaml', '名称: 支付\r\n');
+    await button('Delete…').click();
+    await button('Delete 1 key').click();
+    await button('Close').waitFor();
+    assert.match(await page.getByRole('dialog').textContent(), /choose “Restore…”/);
+    await button('Close').click();
+    await button('Restore…').click();
+    await button('Save').click();
+    await holds('配置/支付.yaml', '名称: 支付\r\n');
+  });
+
   await t.test('shows the difference of a binary value as hex', async () => {
     await show('binary', bytes('\0\xff<b>'));
     await button('Edit').click();

@@ -28,7 +28,7 @@ export const keysText = (count) => `${count.toLocaleString("en")} ${count === 1n
 
 /**
  * Returns a text area for a value. It has only one kind of line end and no control characters, so it holds any
- * other value as hex. `read` throws if that is no valid hex.
+ * other value as hex. `read` throws if that is no valid hex. A leading BOM stays outside, so that nothing is typed before it.
  * @param {Uint8Array} initial
  * @param {(error: unknown) => void} onFailure
  */
@@ -38,9 +38,10 @@ function valueField(initial, onFailure) {
   const tools = h("span", { class: "actions" });
   /** @type {string | undefined} The end of a line, or undefined for hex. */
   let end;
+  let marked = false;
 
   function read() {
-    if (end) return utf8(area.value.replaceAll("\n", end));
+    if (end) return utf8((marked && /^[^\ufeff]/.test(area.value) ? "\ufeff" : "") + area.value.replaceAll("\n", end));
     const wrong = /(?<!\S)(?!(?:[0-9a-f]{2})+(?!\S))\S+/i.exec(area.value)?.[0];
     if (wrong) throw new Error(`“${wrong.slice(0, 20)}” is not hex. Write each byte as two digits, such as 0a.`);
     const digits = utf8(area.value).filter((code) => code >= 0x30 && code < 0x80).map((code) => (code & 0xf) + (code > 0x39 ? 9 : 0));
@@ -55,11 +56,13 @@ function valueField(initial, onFailure) {
     const text = textOf(bytes) ?? "";
     const lines = text.replaceAll("\r\n", "\n");
     end = ["\n", "\r\n"].find((each) => asText && !isBinary(bytes) && !lines.includes("\r") && lines.replaceAll("\n", each) === text);
-    area.value = end ? lines : Array.from(bytes, (byte, i) => hex(byte) + (i % 16 === 15 ? "\n" : " ")).join("");
+    marked = /^\ufeff[^\ufeff]/.test(lines);
+    area.value = end ? lines.slice(marked ? 1 : 0) : Array.from(bytes, (byte, i) => hex(byte) + (i % 16 === 15 ? "\n" : " ")).join("");
     area.setSelectionRange(0, 0);
     const invisible = invisibleIn(lines);
     const hint = `Lines end with ${end === "\n" ? "LF" : "CR LF"}.${invisible && ` Invisible characters: ${invisible}.`}`;
-    fill(note, end ? hint : "Hex, with two digits for each byte.", " Ctrl+Enter saves.");
+    const why = asText && !isBinary(bytes) ? " As text, its mixed line ends would change." : "";
+    fill(note, end ? hint : `Hex, with two digits for each byte.${why}`, " Ctrl+Enter saves.");
     fill(tools, end ? [tool("Edit as hex", () => write(read(), false)), tool("Indent JSON", indent)] : tool("Edit as text", () =>
       write(read(), true) || onFailure("As text, this value would change: it has invalid UTF-8, control characters or mixed line ends.")));
     return Boolean(end);
@@ -123,6 +126,7 @@ async function review(key, value, replaced, goTo) {
   if (!replaced && !mistake && !unchecked) return true;
   const agreed = await agrees("Save this value?", mistake ? "Save anyway" : "Save changes", Boolean(mistake),
     mistake && problem(`Invalid ${language?.toUpperCase()}${mistake.line ? ` in line ${mistake.line}` : ""}: ${mistake.reason}.`),
+    mistake && replaced && mistakeIn(old, language)?.reason === mistake.reason && h("p", {}, "The stored value has such an error too."),
     unchecked && h("p", { class: "warn" }, unchecked),
     replaced && h("p", {}, `From version ${replaced.version} to your value:`),
     replaced && diffView(old, value));
@@ -235,6 +239,7 @@ function showUndo(range, name, { deleted, revision }, client) {
     !exact && h("p", { class: "warn" }, "This prefix covers more than you deleted, so the command only lists the keys. To restore them, add --yes after --prefix."),
     h("p", { class: "muted" }, "It works until the next compaction, and lists the keys that it skips because of a lease. To keep the keys for longer, run ",
       h("span", { class: "mono" }, "quoratectl snapshot save FILE"), " now."),
+    !range.range_end && h("p", {}, "You can also close this dialog and choose “Restore…”, which creates the key again without a lease."),
   ]), button("Close", () => dialog.close()));
   dialog.classList.add("wide");
 }
