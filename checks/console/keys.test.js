@@ -190,23 +190,28 @@ test('keys', async (t) => {
     }
   });
 
-  await t.test('a save whose answer was lost can be repeated', async () => {
-    await member.put('twice', 'old');
-    await open({ key: 'twice' });
-    await button('Edit').click();
-    await editor.fill('new');
-    await page.route('**/v3/kv/txn', async (route) => {
-      await member.call('/v3/kv/txn', route.request().postDataJSON());
-      await route.abort();
+  for (const [cause, answer] of [
+    ['a lost answer', (route) => route.abort()],
+    ['a late lack of space', (route) => route.fulfill({ status: 429, json: { message: 'etcdserver: mvcc: database space exceeded' } })],
+  ]) {
+    await t.test(`a save can be repeated after ${cause}`, async () => {
+      await member.put(cause, 'old');
+      await open({ key: cause });
+      await button('Edit').click();
+      await editor.fill('new');
+      await page.route('**/v3/kv/txn', async (route) => {
+        await member.call('/v3/kv/txn', route.request().postDataJSON());
+        await answer(route);
+      });
+      await save();
+      await see('may have been saved', 'form');
+      await page.unroute('**/v3/kv/txn');
+      await editor.press('Control+Enter');
+      await see('new', '.value');
+      assert.equal((await stored(cause)).version, '2');
+      await page.unrouteAll({ behavior: 'ignoreErrors' });
     });
-    await save();
-    await see('may have been saved', 'form');
-    await page.unroute('**/v3/kv/txn');
-    await editor.press('Control+Enter');
-    await see('new', '.value');
-    assert.equal((await stored('twice')).version, '2');
-    await page.unrouteAll({ behavior: 'ignoreErrors' });
-  });
+  }
 
   await t.test('a conflict loses neither value', async () => {
     await member.put('conflict', 'first');

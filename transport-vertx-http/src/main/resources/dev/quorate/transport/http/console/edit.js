@@ -21,7 +21,7 @@ addEventListener("beforeunload", (event) => {
 });
 
 /** Returns whether a write that has failed may still take effect. @param {unknown} error */
-const isUncertain = (error) => /does not answer|timed out|deadline exceeded|leader changed|server stopped|status 50[24]/.test(String(error));
+const isUncertain = (error) => /does not answer|timed out|deadline exceeded|leader changed|server stopped|space exceeded|status 50[24]/.test(String(error));
 
 /** @param {bigint} count */
 export const keysText = (count) => `${count.toLocaleString("en")} ${count === 1n ? "key" : "keys"}`;
@@ -233,7 +233,7 @@ function showUndo(range, name, { deleted, revision }, client) {
   const key = name.slice(0, Math.min(ARGUMENT_BYTES_MAX, name.includes(0) ? name.indexOf(0) : name.length));
   const exact = key.length === name.length && range.key === toBase64(key) && (!range.range_end || range.range_end === rangeOf(key).range_end);
   const flags = `--rev ${revision - 1n} --only-deleted${range.range_end || !exact ? " --prefix" : ""}${exact ? " --yes" : ""}`;
-  const dialog = modal("Deleted", h("div", {}, !deleted ? h("p", {}, "Another client had already deleted these keys.") : [
+  const dialog = modal("Deleted", h("div", {}, !deleted ? h("p", {}, "These keys were already deleted: by another client, or by a first attempt whose connection broke.") : [
     h("p", {}, `Deleted ${keysText(deleted)} at revision ${revision}. To undo that, run this command in bash or zsh. Put any TLS flags before “rollback”.`),
     h("pre", { "aria-label": "Undo command" }, `${client} rollback ${flags} -- ${shellWord(key)}`),
     !exact && h("p", { class: "warn" }, "This prefix covers more than you deleted, so the command only lists the keys. To restore them, add --yes after --prefix."),
