@@ -51,7 +51,8 @@ public record WalContent(
                     lastFile(),
                     end.validEnd(),
                     "the log ends with entry " + lastIndex() + ", but the store has applied entry " + applied
-                            + ", so the end of the log is missing");
+                            + ", so the end of the log is missing. First check --wal-dir, because this may be an"
+                            + " outdated copy of a WAL that has moved. The rest applies only to the current WAL");
         }
     }
 

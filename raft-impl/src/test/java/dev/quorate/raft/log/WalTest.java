@@ -229,6 +229,8 @@ class WalTest {
         }
         WalContent content = Wal.read(files).orElseThrow();
         assertNoChecksumFailure(() -> content.requireEntry(content.lastIndex() + 1), "end of the log is missing");
+        assertThatThrownBy(() -> content.requireEntry(content.lastIndex() + 1))
+                .hasMessageFindingMatch("check --wal-dir.*Replace this member");
         Path file = segments().get(1);
         byte[] data = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(data, 4096 + 100));
