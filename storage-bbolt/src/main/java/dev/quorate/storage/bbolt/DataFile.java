@@ -97,7 +97,11 @@ final class DataFile implements PageSource, AutoCloseable {
         byte[] expected = read(data, Layout.HASH_BYTES);
         byte[] actual = digest.digest();
         if (!Arrays.equals(expected, actual)) {
-            throw new SnapshotException("expected sha256 " + shown(expected) + ", got " + shown(actual), null);
+            throw new SnapshotException(
+                    "expected sha256 " + shown(expected) + ", got " + shown(actual) + ": snapshot " + path
+                            + " has changed since it was saved, probably in a faulty copy or download."
+                            + " Copy it again, or use another snapshot",
+                    null);
         }
     }
 

@@ -160,7 +160,8 @@ class BboltFormatTest {
             assertThat(opened.hasHash()).isTrue();
             assertThatThrownBy(opened::verifyHash)
                     .isInstanceOf(SnapshotException.class)
-                    .hasMessageMatching("expected sha256 \\[(\\d+ ){31}\\d+], got \\[(\\d+ ){31}\\d+]");
+                    .hasMessageMatching("expected sha256 \\[(\\d+ ){31}\\d+], got \\[(\\d+ ){31}\\d+]: .*")
+                    .hasMessageContaining("snapshot " + file + " has changed since it was saved");
         }
         Files.write(file, Contents.empty().file());
         try (SnapshotFile opened = new BboltFormat().open(file)) {
