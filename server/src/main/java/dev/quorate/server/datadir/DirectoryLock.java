@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The locks on the directories of one store. Each is a locked file and an {@link OwnerRecord}. Members that run one
- * after the other can share this object through their adapters, so that the directories stay locked between them.
- * Thread-safe.
+ * after the other can share this object, so that the directories stay locked between them. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class DirectoryLock implements AutoCloseable {
@@ -55,17 +54,25 @@ public final class DirectoryLock implements AutoCloseable {
      * Windows renames no directory with an open file.
      */
     public synchronized void whileMoving(Path data, Move move) throws IOException {
+        Closeable guard = beginMove(data);
+        try (guard) {
+            move.run();
+        }
+    }
+
+    /** Like {@link #whileMoving}, until the caller closes the result, which it must do exactly once. */
+    public synchronized Closeable beginMove(Path data) throws IOException {
         Path file = data.resolve(MOVING);
         requireOpen(file);
         Held guard = Held.acquire(file, false, DataDir.inUse(data));
         moving = true;
+        release();
+        return () -> endMove(guard);
+    }
+
+    private synchronized void endMove(Held guard) throws IOException {
         try (guard) {
-            release();
-            try {
-                move.run();
-            } finally {
-                Files.deleteIfExists(file); // after a command under sudo, the member could not open it
-            }
+            Files.deleteIfExists(guard.file); // after a command under sudo, the member could not open it
         } finally {
             moving = false;
         }

@@ -4,6 +4,7 @@ package dev.quorate.server.datadir;
 import dev.quorate.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.apiguardian.api.API;
 
@@ -44,10 +45,18 @@ public final class MemberReplacement {
     /** Replaces the data. The new data must be durable and closed. */
     public static void commit(Path data) throws IOException {
         Path member = data.resolve(MEMBER);
+        requireDirectory(writing(data).resolve(MEMBER));
         if (Files.exists(member)) {
             DurableFiles.replace(member, kept(data));
         }
-        complete(data);
+        complete(data); // a starting member may have done that
+        requireDirectory(member);
+    }
+
+    private static void requireDirectory(Path member) throws NoSuchFileException {
+        if (!Files.isDirectory(member)) {
+            throw new NoSuchFileException(member.toString(), null, "the new data is missing");
+        }
     }
 
     /** Completes a replacement that was interrupted. Does nothing otherwise. */

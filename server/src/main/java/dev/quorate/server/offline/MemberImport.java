@@ -9,6 +9,9 @@ import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageReader.Cursor;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.files.DurableFiles;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.spi.ConfState;
@@ -21,9 +24,12 @@ import dev.quorate.schema.Buckets;
 import dev.quorate.schema.ConfStateRecord;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.V2StoreRecord;
+import dev.quorate.server.boot.BootException;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.DirectoryLock;
 import dev.quorate.server.datadir.Mounts;
 import dev.quorate.server.datadir.StorageEngines;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -55,12 +61,15 @@ public final class MemberImport implements AutoCloseable {
     private final Path data;
     private final boolean dataExisted;
     private final Path aside;
+    private final DirectoryLock locks = new DirectoryLock(); // those inside the new member
+    private final Closeable asideLock; // keeps other imports out until close
     private final DataDir made;
     private final StorageEngineProvider provider;
     private final ImportedStore store;
     private final long index;
     private Path sourceLog;
     private String sourceVersion;
+    private boolean released;
 
     /**
      * End of the log of the new member.
@@ -90,7 +99,7 @@ public final class MemberImport implements AutoCloseable {
         }
     }
 
-    private MemberImport(Path data, Path aside, StorageEngineProvider provider, long index) {
+    private MemberImport(Path data, Path aside, StorageEngineProvider provider, long index) throws IOException {
         this.data = data;
         this.dataExisted = Files.exists(data);
         this.aside = aside;
@@ -98,11 +107,15 @@ public final class MemberImport implements AutoCloseable {
         this.index = index;
         this.sourceLog = data.resolve("member").resolve("wal");
         this.sourceVersion = DataDir.logVersion(sourceLog);
-        this.made = DataDir.open(aside, null);
+        DurableFiles.createPrivateDirectories(aside);
+        this.asideLock = locks.beginMove(aside);
         try {
+            requirePossible(data, provider.name()); // another import may have ended meanwhile
+            DurableFiles.deleteTree(aside.resolve("member")); // left by a process that was killed
+            this.made = DataDir.open(aside, null, locks);
             this.store = new ImportedStore(provider.open(made.store(provider.name()), Buckets.ALL));
-        } catch (RuntimeException e) {
-            made.close();
+        } catch (IOException | RuntimeException | Error e) {
+            release();
             throw e;
         }
     }
@@ -116,18 +129,19 @@ public final class MemberImport implements AutoCloseable {
      * @return the import; the caller closes it
      * @throws IllegalArgumentException if the engine does not persist data, or if the old data of an earlier import
      *     still exists
-     * @throws dev.quorate.server.boot.BootException if the directory cannot be written
+     * @throws BootException if the directory is in use, or cannot be written
      */
     public static MemberImport create(Path data, String storage, long index) {
         requirePossible(data, storage);
         DataDir.openReadOnly(data, null).close(); // fails if the old member runs
         Ownership.ofMember(data, null).require();
         Path aside = DataDir.newMember(data);
-        if (Files.exists(aside)) { // left by a process that was killed
-            DataDir.open(aside, null).close(); // fails if another process writes there
-            Folders.delete(aside);
+        DataDir.openReadOnly(aside, null).close(); // fails if another process writes there
+        try {
+            return new MemberImport(data, aside, StorageEngines.named(storage), index);
+        } catch (IOException e) {
+            throw new BootException("cannot write to data dir " + aside + ": " + FailureText.of(e), e);
         }
-        return new MemberImport(data, aside, StorageEngines.named(storage), index);
     }
 
     /** Makes the checks of {@link #create}, and changes no file. */
@@ -137,7 +151,7 @@ public final class MemberImport implements AutoCloseable {
             throw new IllegalArgumentException("storage " + storage + " does not persist data: select another engine");
         }
         Path kept = DataDir.keptMember(data);
-        if (Files.exists(kept) && Files.exists(data.resolve("member"))) {
+        if (Files.exists(kept)) { // even without a member: a startup would take the new one while it is written
             throw new IllegalArgumentException(kept + " exists: the member was migrated before");
         }
         try { // they would move with the old data, and hide the new data when they are mounted again
@@ -265,7 +279,7 @@ public final class MemberImport implements AutoCloseable {
      * Writes membership and log, and puts the new member into the data directory. An existing one is kept beside it.
      *
      * @throws dev.quorate.api.storage.StorageException if the storage engine fails
-     * @throws dev.quorate.server.boot.BootException if a directory cannot be renamed
+     * @throws BootException if a directory cannot be renamed
      */
     public void finish(Identity identity) {
         write(identity, new LogEnd(index, TERM, List.of(), TERM, 0));
@@ -308,7 +322,7 @@ public final class MemberImport implements AutoCloseable {
     }
 
     private void commit() {
-        made.close();
+        locks.close(); // Windows renames no directory with an open file
         Ownership.giveNewMember(data, aside, null);
         DataDir.replaceMember(data, sourceLog, sourceVersion);
     }
@@ -339,13 +353,26 @@ public final class MemberImport implements AutoCloseable {
         try {
             store.close();
         } finally {
-            made.close();
+            release();
+        }
+    }
+
+    private void release() {
+        if (released) {
+            return; // the directory may belong to another import by now
+        }
+        released = true;
+        try (asideLock) {
+            locks.close();
             if (Files.exists(data.resolve("member")) || !Files.exists(DataDir.keptMember(data))) {
-                Folders.delete(aside);
+                Folders.delete(aside.resolve("member"));
             }
-            if (!dataExisted) {
-                deleteIfEmpty(data);
-            }
+        } catch (IOException e) {
+            Logs.of(MemberImport.class).atWarn().setCause(e).log("failed to delete the lock file of the import");
+        }
+        deleteIfEmpty(aside);
+        if (!dataExisted) {
+            deleteIfEmpty(data);
         }
     }
 
@@ -353,7 +380,7 @@ public final class MemberImport implements AutoCloseable {
         try {
             Files.deleteIfExists(folder);
         } catch (IOException e) {
-            // it holds the new member
+            // it holds the new member, or the files of another import
         }
     }
 }
