@@ -35,8 +35,8 @@ public final class MemberSave {
         return Stream.of(flags()).anyMatch(flag -> arguments.flag(flag.name()) != null && arguments.isSet(flag.name()));
     }
 
-    /** Writes the file, which appears complete, verified and durable. */
-    public static void write(Arguments arguments, Console console, Path file) throws IOException {
+    /** Writes the file, which appears complete, verified and durable. Returns its {@link MemberSnapshot#position}. */
+    public static String write(Arguments arguments, Console console, Path file) throws IOException {
         List<String> unused = Stream.concat(
                         Stream.of("latest"), Stream.of(GlobalFlags.all()).map(Flag::name))
                 .filter(arguments::isSet)
@@ -46,6 +46,7 @@ public final class MemberSave {
         } else if (!unused.isEmpty()) {
             throw ExitException.badArguments("--data-dir contacts no server: remove --" + String.join(", --", unused));
         }
+        StringBuilder position = new StringBuilder();
         Failures.report("no snapshot was saved: ", "", () -> {
             Path data = Path.of(arguments.text(DataDirs.DATA_DIR.name()));
             Path member = memberOf(data);
@@ -60,7 +61,9 @@ public final class MemberSave {
             ScratchWork work = new ScratchWork(console);
             try {
                 work.run(parent, "quorate-save-", ": name a file on another disk", scratch -> {
-                    DurableFiles.replace(new MemberSnapshot(data, scratch, work, warnings::add).write(wal), file);
+                    MemberSnapshot snapshot = new MemberSnapshot(data, scratch, work, warnings::add);
+                    DurableFiles.replace(snapshot.write(wal), file);
+                    position.append(snapshot.position());
                     work.endProgress();
                 });
             } catch (BootException e) {
@@ -69,6 +72,7 @@ public final class MemberSave {
             }
             warnings.forEach(text -> console.err().println("warning: " + text));
         });
+        return position.toString();
     }
 
     private static Path memberOf(Path data) {

@@ -50,6 +50,7 @@ public final class MemberSnapshot {
     private final Path scratch;
     private final Progress progress;
     private final Consumer<String> warnings;
+    private String position = "";
 
     /**
      * Creates the task.
@@ -103,19 +104,25 @@ public final class MemberSnapshot {
         return file;
     }
 
+    /** Returns the line by which an operator compares survivors: the cluster and the last entry of the written file. */
+    public String position() {
+        return position;
+    }
+
     private void write(StorageEngine store, DataDir source, WalContent log, Path file) throws IOException {
         WalTail tail = new WalTail(source.wal(), log, store);
         SurvivorLog survivor = tail.outline();
         long kept = survivor.lastIndexBeforeRemoval();
+        position = "Cluster ID " + Long.toHexString(log.clusterId()) + ", term " + survivor.termOf(kept) + ", index "
+                + kept;
         if (kept < log.lastIndex()) {
             warnings.accept("the snapshot ends at entry " + kept + " of " + log.lastIndex()
                     + ", before an uncommitted removal of this member or of the last voter");
         }
         if (LongStream.of(survivor.commitIndex(), kept)
                 .anyMatch(index -> !survivor.membersAt(index).voters().equals(List.of(log.memberId())))) {
-            warnings.accept("other members of the cluster may have later writes than this one, which ends at entry "
-                    + kept + " of term " + survivor.termOf(kept) + ". Save the member with the highest term, and among"
-                    + " those the highest entry, or save the running cluster");
+            warnings.accept("other members of the cluster may have later writes. Save the running cluster, or compare"
+                    + " all survivors: see docs/operators/manual-recovery.md#recover-a-cluster");
         }
         tail.applyUpTo(kept, progress);
         try (StorageSnapshot rows = store.snapshot()) {

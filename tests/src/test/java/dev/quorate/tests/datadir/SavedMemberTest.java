@@ -60,7 +60,10 @@ class SavedMemberTest {
             }
             FileTree before = FileTree.read(data());
 
-            assertThat(lines.run(SAVE + flags, work)).as(state.name()).startsWith("0 Snapshot saved");
+            assertThat(lines.run(SAVE + flags, work))
+                    .as(state.name())
+                    .startsWith("0 Snapshot saved")
+                    .containsPattern("\nCluster ID [0-9a-f]+, term [1-9][0-9]*, index [1-9][0-9]*\n");
 
             assertThat(FileTree.read(data()).entries()).as(state.name()).isEqualTo(before.entries());
             assertThat(names()).noneMatch(name -> name.startsWith("quorate-save-") || name.endsWith(".part"));

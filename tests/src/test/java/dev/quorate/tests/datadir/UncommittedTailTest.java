@@ -71,7 +71,10 @@ class UncommittedTailTest {
         appendTail();
 
         assertThat(assertSnapshotHas("committed", "first", "second", "third"))
-                .contains("may have later writes", "entry " + (log.lastIndex() + 5) + " of term " + log.lastTerm());
+                .contains(
+                        "may have later writes",
+                        "Cluster ID " + Long.toHexString(log.clusterId()) + ", term " + log.lastTerm() + ", index "
+                                + (log.lastIndex() + 5) + "\n");
         assertForcedStartHas(engine, "committed", "first", "second", "third");
     }
 
