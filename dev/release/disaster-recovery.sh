@@ -15,10 +15,45 @@ expect() {
 }
 expect_latest() { expect red 1 2 3; }
 expect_backup() { expect blue 1 2 3; }
-expect_single() { expect blue 1; }
+expect_single() { expect green 1; }
 expect_retained() { grep '"value":"red"' retained.jsonl; }
 
-expect_no_quorum() {
-  request 1 livez
-  [[ $(curl -s -o /dev/null -w '%{http_code}' "http://$net.11:23810/readyz") == 503 ]]
+# Grows the cluster to five voters, and kills it after a write that m1 has and m2 lacks.
+leave_two_of_five() {
+  local n
+  for n in 4 5; do
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /O=quorate -CA ca.crt -CAkey ca.key \
+      -keyout "m$n.key" -out "m$n.crt" -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=serverAuth,clientAuth \
+      -addext "subjectAltName=IP:$net.1$n,IP:127.0.0.1"
+    sed "/^ETCD_INITIAL_CLUSTER/d; s/=m3/=m$n/; s/[.]13:/.1$n:/" m3.env > "m$n.env"
+    add_member "$n"
+  done
+  stop 2
+  stop 5 # so the write's quorum includes m1
+  retry login 1
+  retry put 1 /app/color green > last-revision
+  kill -KILL "${pid[1]}" "${pid[3]}" "${pid[4]}"
+  wait "${pid[1]}" "${pid[3]}" "${pid[4]}" || true
+}
+
+expect_one_file_with_last_write() {
+  quoratectl export --snapshot m1.db | grep '"value":"green"'
+  quoratectl export --snapshot m2.db | grep '"value":"red"'
+}
+
+members() { call 1 cluster/member/list '{}' | grep -oE '"(cluster_id|ID)":"[0-9]+"'; }
+revision() { call 1 kv/range '{"key": "AA=="}' | field revision; }
+
+# The cluster has the last write, and ignores m4, which returns with its old data.
+expect_recovered() {
+  local before lines
+  expect green 1 2 3
+  (($(revision) > $(< last-revision) + 1000000)) || fail 'the revision was not raised'
+  before=$(members && revision)
+  lines=$(wc -l < m4.log)
+  start 4
+  retry awk "NR > $lines && /cluster ID mismatch/ { found = 1 } END { exit !found }" m4.log
+  expect green 1 2 3
+  [[ $(members && revision) == "$before" ]] || fail 'the former member has changed the cluster'
+  stop 4
 }
