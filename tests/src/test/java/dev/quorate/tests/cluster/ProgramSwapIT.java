@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,16 +69,45 @@ class ProgramSwapIT {
                 WriteLoad load = new WriteLoad(cluster.members(), writesPerSecond)) {
             Member member = cluster.member(0);
             change(cluster, load, member, TestPrograms.quorate());
-            downgrade(member, "3.6.0");
+            downgrade(cluster, "3.6.0");
             change(cluster, load, member, etcd36);
             awaitEndOfDowngrade(member);
             change(cluster, load, member, TestPrograms.quorate());
-            downgrade(member, "3.6.0");
+            downgrade(cluster, "3.6.0");
             change(cluster, load, member, etcd36);
             awaitEndOfDowngrade(member);
-            downgrade(member, "3.5.0");
+            downgrade(cluster, "3.5.0");
             change(cluster, load, member, etcd35);
             System.out.println("changed member: " + load.stop());
+        }
+    }
+
+    /** Follows "Switching" and "Going back" in {@code coming-from-etcd.md}. */
+    @Test
+    @Tag("extended")
+    void clusterOfEtcd35SwitchesAndReturns() throws IOException, InterruptedException {
+        TestPrograms.etcdProgramOrSkip("etcdctl");
+        Path etcd36 = TestPrograms.etcdOrSkip("3.6");
+        Path etcd35 = TestPrograms.etcdOrSkip("3.5");
+        try (ClusterProcess cluster = ClusterProcess.onLoopback(work, Collections.nCopies(3, etcd35), SHORT_LOG);
+                WriteLoad load = new WriteLoad(cluster.members(), writesPerSecond)) {
+            awaitVersion(cluster, "etcdcluster", "3.5.0");
+            changeAll(cluster, load, TestPrograms.quorate());
+            awaitVersion(cluster, "etcdcluster", "3.7.0");
+            downgrade(cluster, "3.6.0");
+            changeAll(cluster, load, etcd36);
+            awaitEndOfDowngrade(cluster.member(0));
+            downgrade(cluster, "3.5.0");
+            changeAll(cluster, load, etcd35);
+            awaitVersion(cluster, "etcdserver", "3.5.");
+            System.out.println("changed cluster of etcd 3.5: " + load.stop());
+        }
+    }
+
+    private void changeAll(ClusterProcess cluster, WriteLoad load, Path program)
+            throws IOException, InterruptedException {
+        for (Member member : cluster.members()) {
+            change(cluster, load, member, program);
         }
     }
 
@@ -95,10 +125,18 @@ class ProgramSwapIT {
     }
 
     /** Waits until the storage has the version, since the earlier version refuses it before. */
-    private static void downgrade(Member member, String version) throws IOException, InterruptedException {
-        ClusterProcess.retryUntilSuccess(() -> member.etcdctl("downgrade", "enable", version));
-        Conditions.retry(
-                "storage version " + version, () -> version(member), text -> text.contains("\"storage\":\"" + version));
+    private static void downgrade(ClusterProcess cluster, String version) throws IOException, InterruptedException {
+        ClusterProcess.retryUntilSuccess(() -> cluster.member(0).etcdctl("downgrade", "enable", version));
+        awaitVersion(cluster, "etcdcluster", version);
+        awaitVersion(cluster, "storage", version);
+    }
+
+    /** Waits until a field of {@code /version} starts with the prefix on every member. */
+    private static void awaitVersion(ClusterProcess cluster, String field, String prefix) {
+        String expected = "\"" + field + "\":\"" + prefix;
+        for (Member member : cluster.members()) {
+            Conditions.retry(expected + " on " + member.name(), () -> version(member), text -> text.contains(expected));
+        }
     }
 
     /** Waits until etcd 3.6 has noticed that all members have its version, and allows another downgrade. */
