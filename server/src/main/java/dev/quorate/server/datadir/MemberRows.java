@@ -7,18 +7,24 @@ import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
+import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalSurvey;
+import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.Commands;
+import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.apply.LoggedMembers;
+import dev.quorate.server.boot.BootException;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -27,12 +33,43 @@ import java.util.zip.CRC32C;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
 
-/** Corrects the member rows of a data directory that etcd 3.5 may have written; see {@link LoggedMembers}. */
+/** Compares the member rows with the WAL, and corrects those of etcd 3.5; see {@link LoggedMembers}. */
 @API(status = API.Status.INTERNAL)
 public final class MemberRows {
     private static final Logger LOG = Logs.of(MemberRows.class);
 
     private MemberRows() {}
+
+    /**
+     * Throws {@link BootException} if the WAL is provably that of another cluster. A store has no cluster ID, but it
+     * lists each voter with which its WAL begins, as a member or as removed. The WAL's own member alone proves nothing,
+     * since a new member applies older entries before its own addition. Call this before {@link #correct}.
+     */
+    public static void refuseForeignWal(Path wal, WalContent log, StorageEngine store) {
+        SnapshotMark start = log.snapshot();
+        if (knows(store, log.memberId())
+                || StoreReplacement.storedIndex(store) < Math.max(1, start.index())
+                || store.get(Buckets.META, Buckets.TERM) == null) { // etcd 3.4, whose restore writes no member rows
+            return;
+        }
+        List<Long> voters = new ArrayList<>(start.confState().voters()); // none in the records of etcd 3.4
+        if (start.index() == 0) {
+            new WalSurvey(wal).forEach(0, entry -> {
+                if (entry.index() == 1 && entry.type() == EntryType.CONF_CHANGE) {
+                    voters.add(ConfChange.decode(entry.data()).nodeId());
+                }
+            });
+        }
+        if (!voters.isEmpty() && voters.stream().noneMatch(id -> knows(store, id))) {
+            throw new BootException("the WAL in " + wal + " belongs to another cluster: the store has never had its"
+                    + " member " + Long.toHexString(log.memberId()) + ". Pass the --wal-dir of this data dir's member");
+        }
+    }
+
+    private static boolean knows(StorageEngine store, long member) {
+        Bytes key = MemberRecords.key(member);
+        return store.get(Buckets.MEMBERS, key) != null || store.get(Buckets.MEMBERS_REMOVED, key) != null;
+    }
 
     /** Called before the rows are read. The store must contain the snapshot at which the log starts. */
     public static void correct(Path wal, Path snap, StorageEngine engine, SnapshotMark snapshot) {

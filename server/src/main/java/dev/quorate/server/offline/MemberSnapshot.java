@@ -70,7 +70,7 @@ public final class MemberSnapshot {
      *
      * @param walDir directory of the WAL; null if it is inside the data directory
      * @throws IllegalArgumentException if there is no store, or if the member is outvoted
-     * @throws BootException if a server uses the directory
+     * @throws BootException if a server uses the directory, or if the WAL belongs to another cluster
      * @throws dev.quorate.api.storage.StorageException if the store or the WAL is damaged
      */
     public Path write(@Nullable Path walDir) throws IOException {
@@ -80,6 +80,7 @@ public final class MemberSnapshot {
             List<String> before = describeFiles(source);
             StaleLog.refuse(data, walDir);
             WalContent log = member.checkedLog(warnings);
+            MemberRows.refuseForeignWal(source.wal(), log, member.engine());
             if (ComparisonRecord.decode(source.differences().readForRecovery()).isOutvoted(log.memberId())) {
                 throw new IllegalArgumentException(Quarantine.noSurvivor(log.memberId()));
             }

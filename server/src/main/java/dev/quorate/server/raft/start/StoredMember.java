@@ -97,12 +97,12 @@ record StoredMember(
             long keptBytes = logLimits(config, context.memory()).catchUpBytesMax();
             WalContent content;
             try (StorageEngine preview = provider.preview(folder, Buckets.ALL).orElse(null)) {
-                content = preview == null ? null : readLog(dataDir, preview, keptBytes, starts);
+                content = preview == null ? null : readLog(config, dataDir, preview, keptBytes, starts);
             }
             StorageEngine engine = parts.own(provider.open(folder, Buckets.ALL, context));
             starting.checkStore(engine);
             if (content == null) {
-                content = readLog(dataDir, engine, keptBytes, starts);
+                content = readLog(config, dataDir, engine, keptBytes, starts);
             }
             maybeDefragment(engine, config.maintenance().defragmentationBytes());
             boolean resumes = config.cluster().autopilot().enabled() && content != null && isBlank(content);
@@ -123,10 +123,14 @@ record StoredMember(
         return new StoredMember(config, parts.own(provider.open(directory, Buckets.ALL)), null, null, bootstrap);
     }
 
-    private static @Nullable WalContent readLog(DataDir dataDir, StorageEngine store, long keptBytes, boolean starts) {
+    private static @Nullable WalContent readLog(
+            MemberConfig config, DataDir dataDir, StorageEngine store, long keptBytes, boolean starts) {
         long applied = StoreReplacement.storedIndex(store);
         WalContent log = Wal.read(dataDir.wal(), applied, keptBytes).orElse(null);
         if (log != null) {
+            if (config.cluster().forceNew()) {
+                MemberRows.refuseForeignWal(dataDir.wal(), log, store);
+            }
             dataDir.requireContinuation(log, applied);
         } else if (starts) {
             dataDir.requireNew(applied);
