@@ -472,7 +472,7 @@ final class Sentences {
                 + (isSeed
                         ? "Keep this data dir, and restart this seed with --initial-snapshot=" + file
                                 + ". Start the other seeds empty: move away the data dir of each that still has one."
-                        : "Learners do not see each other: run recover on each other learner of this cluster too, and choose the file with the highest index.\n"
+                        : "Learners do not see each other: run recover on each other learner of this cluster too, and choose the file of the log with the highest term, and among those the highest index.\n"
                                 + "Copy it to one seed, and start the seeds with --initial-snapshot=FILE and empty data dirs."
                                 + " Move away the data dir of a seed that still has one. This instance then joins by itself.");
     }
