@@ -12,8 +12,11 @@ import dev.quorate.files.DurableFiles;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalOptions;
+import dev.quorate.raft.spi.ConfState;
+import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.MemberRows;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.harness.CommandLines;
@@ -27,6 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,6 +110,24 @@ class ForeignWalTest {
 
         assertThat(save(data)).startsWith(SAVED);
         assertForcedStartHasKeys(data);
+    }
+
+    /** A new member may have received a snapshot whose voters have all joined after its last applied entry. */
+    @Test
+    void acceptsAStoreOnlyWhileItPrecedesTheSnapshot() {
+        Path data = create("data", "bbolt", 3);
+        WalContent own = Wal.read(wal(data)).orElseThrow();
+        long stranger = own.memberId() + 1;
+        try (StorageEngine store = StorageEngines.named("bbolt").open(data.resolve("member/snap"), Buckets.ALL)) {
+            LongConsumer check = index -> {
+                SnapshotMark start = new SnapshotMark(index, 2, ConfState.of(List.of(stranger), List.of()));
+                WalContent log = new WalContent(stranger, own.clusterId(), start, List.of(), own.state(), own.end());
+                MemberRows.refuseForeignWal(wal(data), log, store);
+            };
+
+            check.accept(own.lastIndex() + 1);
+            assertThatThrownBy(() -> check.accept(own.lastIndex())).hasMessageContaining(REFUSAL);
+        }
     }
 
     /** A restore of etcd 3.4 keeps the rows of the former cluster, and its stores have no term. */

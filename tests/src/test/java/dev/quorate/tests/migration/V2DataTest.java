@@ -82,6 +82,19 @@ class V2DataTest {
     }
 
     @Test
+    void forcedStartAcceptsAMigratedMember() throws IOException {
+        write(false);
+        assertThat(lines.run(MIGRATE, data())).startsWith("0 ");
+
+        try (EmbeddedMember member = EmbeddedMember.on(data())
+                .storage("bbolt")
+                .configure(config -> config.withCluster(cluster -> cluster.withForceNew(true)))
+                .start()) {
+            assertThat(member.client().get("/net/subnet")).isPresent();
+        }
+    }
+
+    @Test
     void refusesTheFirstStartAfterAnOfflineCommand() throws IOException {
         write(true);
         assertThat(lines.run("quoratectl storage convert DIR --to h2", data())).startsWith("0 ");
