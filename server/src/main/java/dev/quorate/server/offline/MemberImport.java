@@ -364,7 +364,7 @@ public final class MemberImport implements AutoCloseable {
         released = true;
         try (asideLock) {
             locks.close();
-            if (Files.exists(data.resolve("member")) || !Files.exists(DataDir.keptMember(data))) {
+            if (!Files.exists(DataDir.keptMember(data))) { // otherwise the import is committed
                 Folders.delete(aside.resolve("member"));
             }
         } catch (IOException e) {

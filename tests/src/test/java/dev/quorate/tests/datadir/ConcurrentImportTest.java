@@ -104,6 +104,24 @@ class ConcurrentImportTest {
     }
 
     @Test
+    void keepsTheNewMemberIfEtcdStartsBetweenTheRenames() throws IOException {
+        Path data = oldMember("data");
+        Path observed = ObservedFiles.of(work.resolve("data"), (operation, paths) -> {
+            if (operation.equals("move") && paths.get(1).endsWith("member")) {
+                Files.createDirectories(data.resolve("member/snap"));
+            }
+        });
+        assertThatThrownBy(() -> run(observed, FIRST, true)).hasMessageContaining("cannot replace the member");
+
+        DurableFiles.deleteTree(data.resolve("member"));
+        DataDir.open(data, null).close();
+
+        assertThat(DataDir.storedEngine(data)).contains("h2");
+        assertThat(DataDir.appliedIndex(data, "h2")).isEqualTo(FIRST);
+        assertThat(data.resolve("member.v2/old")).exists();
+    }
+
+    @Test
     void keepsTheNewMemberOfAnInterruptedCommit() throws IOException {
         Path data = oldMember("data");
         run(data, FIRST, true);
