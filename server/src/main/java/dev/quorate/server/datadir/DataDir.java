@@ -253,7 +253,8 @@ public final class DataDir implements AutoCloseable {
         } catch (SnapshotException e) {
             throw new StorageException(
                     "the log starts at the snapshot with index " + start + ", but storage has applied index " + applied
-                            + ": " + FailureText.of(e) + ". Either that file is lost, or the store is corrupt. "
+                            + ": " + FailureText.of(e) + ". First check --wal-dir. If it is right,"
+                            + " either that file is lost, or the store is corrupt. "
                             + WalDamagedException.REMEDY,
                     null);
         }

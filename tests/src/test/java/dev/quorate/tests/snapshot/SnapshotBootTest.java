@@ -129,6 +129,7 @@ class SnapshotBootTest {
         assertThatThrownBy(() -> start(storage))
                 .isInstanceOf(BootException.class)
                 .hasMessageContaining("the log starts at the snapshot with index ")
+                .hasMessageContaining("First check --wal-dir")
                 .hasMessageContaining("snapshot file doesn't exist")
                 .hasMessageContaining(String.valueOf(snapshotFile.getFileName()));
         byte[] damaged = Files.readAllBytes(aside);
