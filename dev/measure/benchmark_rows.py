@@ -375,6 +375,8 @@ class Benchmark:
                 self.done(row)
 
     def restart(self, server: Server, kill: bool) -> Figures:
+        if kill:
+            server.load("overwrite", **self.sizes)  # without recent writes, the restart would have nothing to recover
         began = time.monotonic()
         if kill:
             pair.send(signal.SIGKILL, server.pids)
