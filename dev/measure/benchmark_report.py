@@ -106,14 +106,18 @@ def table(head: list[str], rows: list[list[str]]) -> str:
     return "".join(f"| {' | '.join(row)} |\n" for row in [head, ["---"] * len(head), *rows])
 
 
-def caption(result: Figures) -> str:
-    """Returns the command, the machine and the commit."""
+def versions(result: Figures) -> str:
+    """Returns the end of a caption: the Java, the storage engine and the commits."""
     setup, commits = result["setup"], result["commits"]
     beside = f", and etcd at version {commits['etcd']}" if "etcd" in commits else ""
     return (
-        f"Measured with `{setup['command']}` on {setup['hardware']}, with Java {setup['java']} and the storage engine "
-        f"`{setup['storage']}`. Quorate is at commit {commits['quorate']}{beside}."
+        f"with Java {setup['java']} and the storage engine `{setup['storage']}`. "
+        f"Quorate is at commit {commits['quorate']}{beside}."
     )
+
+
+def caption(result: Figures) -> str:
+    return "Measured with `{command}` on {hardware}, ".format(**result["setup"]) + versions(result)
 
 
 def long_caption(result: Figures) -> str:
@@ -281,7 +285,7 @@ def write(file: Path, top: Path) -> None:
     texts = {
         page: with_part(page, [picture, long_caption(result) + sections(lines)]),
         page.with_suffix(".svg"): chart(lines),
-        readme: with_part(readme, [headlines(lines), f"{caption(result)}\n"]),
+        readme: with_part(readme, [headlines(lines), f"Measured {versions(result)}\n"]),
     }
     for path, text in texts.items():
         path.write_text(text, encoding="utf-8")
