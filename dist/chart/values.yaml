@@ -1,7 +1,7 @@
 # docs/operators/kubernetes.md and docs/operators/helm-chart.md have the commands for each task.
 
 image:
-  # No image is published yet. Push the release's image to your registry, and name it here.
+  # Push the release's image to your registry, and name it here.
   repository: localhost/quorate
   # Empty for the chart's appVersion.
   tag: ""
