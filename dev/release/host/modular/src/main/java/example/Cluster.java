@@ -37,7 +37,7 @@ public final class Cluster {
         }
     }
 
-    /** Keeps each port open until it has found the others, so that all differ. */
+    /** Keeps each port open until all ports are found, so that they differ. */
     private static List<String> freeUrls(int count) throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             List<String> urls = count == 1 ? new ArrayList<>() : freeUrls(count - 1);

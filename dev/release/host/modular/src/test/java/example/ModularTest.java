@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Surefire puts the jars with a descriptor on the module path, and leaves the others on the class path. */
+/** Surefire puts the jars with a descriptor on the module path, and all other jars on the class path. */
 class ModularTest {
     @BeforeAll
     static void runsOnTheModulePath() {

@@ -211,7 +211,7 @@ public final class Access implements KeyMemory.Permissions {
 
     /**
      * Opens a snapshot, which requires the role {@code root} or one of the {@link SnapshotLogins}. A client without a
-     * deadline retries a timeout for ever, so a reload that the database holds up fails it with {@code NO_LEADER}.
+     * deadline retries a timeout forever, so a reload that the database holds up fails it with {@code NO_LEADER}.
      */
     public <T> CompletableFuture<T> forSnapshot(Supplier<CompletableFuture<T>> request) {
         if (isSetBack()) {

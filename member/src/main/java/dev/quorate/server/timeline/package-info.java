@@ -32,8 +32,8 @@
  * <ol>
  *   <li>The member forks durably before it writes the changed log. A crash in between costs an ID, and shares none.
  *   <li>A follower adopts a timeline only from its current leader, and only one that continues its own. A former leader
- *       of the log before a recovery cannot hand the old ID back. A leader without a timeline takes that of its
- *       followers, if it continues the state of each.
+ *       of the log before a recovery cannot hand the old ID back. A leader without a timeline adopts its followers'
+ *       timeline, if that continues the state of each follower.
  *   <li>A copy of all volumes with equal settings cannot be noticed at its startup. So the leader numbers each backup,
  *       and tells its peers the number first. A record with an unknown number, or beyond the end of the log, shows the
  *       copy.

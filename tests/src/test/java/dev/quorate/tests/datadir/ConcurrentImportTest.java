@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A migration commits only the complete member that it has written. The index tells whose member a directory holds. */
+/** A migration commits only the complete member that it has written. Each import has its own log index. */
 @Timeout(300)
 @Tag("slow")
 class ConcurrentImportTest {

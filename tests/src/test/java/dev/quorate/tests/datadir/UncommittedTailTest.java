@@ -91,7 +91,7 @@ class UncommittedTailTest {
         assertForcedStartHas(engine, "committed", "first");
     }
 
-    /** Otherwise the retention would keep the old cluster's last backups for ever. */
+    /** Otherwise the retention would keep the old cluster's last backups forever. */
     @Test
     void forcedStartInheritsTheBackupsUpToTheEmptyEntryOfANewLeader() {
         create("h2");

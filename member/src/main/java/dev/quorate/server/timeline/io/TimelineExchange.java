@@ -163,7 +163,7 @@ public final class TimelineExchange implements AutoCloseable {
 
     /**
      * Passes the timeline on without the backup location, which may fail or hang while members are replaced. A leader
-     * that has joined without one takes that of its followers.
+     * that has joined without one adopts its followers' timeline.
      */
     public void share() {
         List<TimelineStatus> peers = offer(SHARE_CALL);
