@@ -39,6 +39,7 @@ final class Connection {
     private final Set<GrpcCall> calls = ConcurrentHashMap.newKeySet();
     private final Set<GrpcCall> longLived = Collections.synchronizedSet(new LinkedHashSet<>());
     private volatile @Nullable EtcdException abortion;
+    private volatile boolean draining;
 
     Connection(ManagedChannel channel, String purpose) {
         this.purpose = purpose;
@@ -59,6 +60,7 @@ final class Connection {
         if (state == ConnectivityState.READY) {
             established.complete(null);
         } else if (established.isDone()) {
+            channel.shutdown(); // or a call that is starting would connect again
             drain(); // calls that a GOAWAY lets finish go on
             return;
         } else if (state == ConnectivityState.TRANSIENT_FAILURE
@@ -105,9 +107,12 @@ final class Connection {
         }
     }
 
-    /** Accepts no further calls, and closes after the last one. */
+    /**
+     * Accepts no further calls, and closes after the last one. A shutdown of the channel could drop a call that is
+     * starting, and its status would not tell whether it was sent.
+     */
     void drain() {
-        channel.shutdown();
+        draining = true;
         closeIfDrained();
     }
 
@@ -121,11 +126,17 @@ final class Connection {
         established.completeExceptionally(cause);
     }
 
-    void add(GrpcCall call) {
-        calls.add(call);
+    /** Returns whether the call may start. If so, {@link #drain} waits until it is removed. */
+    boolean add(GrpcCall call) {
+        calls.add(call); // first, so that a concurrent drain either sees the call or is seen here
+        if (draining) {
+            remove(call);
+            return false;
+        }
         if (call.isLongLived()) {
             longLived.add(call);
         }
+        return true;
     }
 
     void remove(GrpcCall call) {
@@ -157,9 +168,9 @@ final class Connection {
                 && calls.stream().allMatch(each -> each.isLongLived() || !each.isSent());
     }
 
-    /** After a GOAWAY, grpc-java leaves it to the server to close the socket. */
+    /** Also after a GOAWAY, when grpc-java leaves it to the server to close the socket. */
     private void closeIfDrained() {
-        if (channel.isShutdown() && calls.isEmpty()) {
+        if (draining && calls.isEmpty()) {
             channel.shutdownNow();
         }
     }
@@ -183,7 +194,7 @@ final class Connection {
     }
 
     boolean isReady() {
-        return !channel.isShutdown() && channel.getState(false) == ConnectivityState.READY;
+        return !draining && !channel.isShutdown() && channel.getState(false) == ConnectivityState.READY;
     }
 
     /** Returns whether it is ready or may still become so. */

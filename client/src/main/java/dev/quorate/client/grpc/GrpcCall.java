@@ -91,7 +91,11 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
                         : traced.withDeadlineAfter(options.timeoutNanos(), TimeUnit.NANOSECONDS));
         connection = on;
         call = started;
-        on.add(this);
+        if (!on.add(this)) {
+            refuse(Objects.requireNonNullElseGet(
+                    on.abortion(), () -> new EtcdException(StatusCode.UNAVAILABLE, "the connection is draining")));
+            return;
+        }
         started.start(this, headers);
         started.request(isUnary() ? 2 : 1); // a second response would otherwise hold back the end
         started.sendMessage(request);

@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.client.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.memory.ResponseMemory;
+import dev.quorate.api.rpc.KvMethods;
+import dev.quorate.client.channel.CallOptions;
+import dev.quorate.client.channel.Channel;
+import io.grpc.Attributes;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.netty.NettyChannelBuilder;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A write that starts while the client gives up its connection is either sent, or known to be unsent. */
+@Timeout(60)
+class LateCallTest {
+    private static final int PREFACE_BYTES = 24;
+    private static final int DATA = 0;
+    private static final byte[] EMPTY_SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
+
+    private record End(StatusCode code, boolean unprocessed) {}
+
+    private volatile Runnable beforeStart = () -> {};
+    private volatile Runnable beforeHeaders = () -> {};
+    private ServerSocket port;
+    private GrpcChannel channel;
+
+    @BeforeEach
+    void open() throws IOException {
+        port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        port.setSoTimeout(30_000);
+        channel = new GrpcChannel(
+                "127.0.0.1:" + port.getLocalPort(),
+                GrpcSettings.DEFAULTS,
+                (target, tls) ->
+                        NettyChannelBuilder.forTarget(target).usePlaintext().intercept(new Steps()));
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        channel.close();
+        port.close();
+    }
+
+    @Test
+    void isSentIfItWaitsForTheConnection() throws Exception {
+        CompletableFuture<Void> connected = channel.connect();
+        CompletableFuture<End> end = put();
+        try (Socket server = accept()) {
+            channel.disconnect();
+            server.getOutputStream().write(EMPTY_SETTINGS);
+            connected.get();
+            awaitRequest(server);
+        }
+        assertThat(end.get()).isEqualTo(new End(StatusCode.UNAVAILABLE, false));
+    }
+
+    @Test
+    void isSentIfItHasGotItsTransport() throws Exception {
+        CompletableFuture<Void> connected = channel.connect();
+        CompletableFuture<End> end;
+        try (Socket server = accept()) {
+            server.getOutputStream().write(EMPTY_SETTINGS);
+            connected.get();
+            beforeHeaders = channel::disconnect;
+            end = put();
+            awaitRequest(server);
+        }
+        assertThat(end.get()).isEqualTo(new End(StatusCode.UNAVAILABLE, false));
+    }
+
+    @Test
+    void isRefusedAsUnprocessedIfItHasNotStarted() throws Exception {
+        CompletableFuture<End> earlier = put();
+        try (Socket server = accept()) {
+            server.getOutputStream().write(EMPTY_SETTINGS);
+            awaitRequest(server);
+            beforeStart = channel::disconnect;
+
+            assertThat(put()).isCompletedWithValue(new End(StatusCode.UNAVAILABLE, true));
+            assertThat(earlier).isNotDone();
+        }
+    }
+
+    private Socket accept() throws IOException {
+        Socket server = port.accept();
+        server.setSoTimeout(30_000);
+        server.getInputStream().skipNBytes(PREFACE_BYTES);
+        return server;
+    }
+
+    private CompletableFuture<End> put() {
+        CompletableFuture<End> end = new CompletableFuture<>();
+        CallOptions options = new CallOptions(Map.of(), 0, ResponseMemory.UNLIMITED);
+        channel.start(KvMethods.PUT, options, Bytes.EMPTY, new Channel.Listener() {
+            @Override
+            public void onResponse(Bytes response) {}
+
+            @Override
+            public void onEnd(@Nullable EtcdException failure, boolean unprocessed) {
+                end.complete(new End(failure == null ? StatusCode.OK : failure.code(), unprocessed));
+            }
+        });
+        return end;
+    }
+
+    private static void awaitRequest(Socket server) throws IOException {
+        DataInputStream frames = new DataInputStream(server.getInputStream());
+        int lengthAndType;
+        do {
+            lengthAndType = frames.readInt();
+            frames.skipNBytes(5L + (lengthAndType >>> 8)); // the flags, the stream's ID and the payload
+        } while ((lengthAndType & 0xFF) != DATA);
+    }
+
+    /** Runs the test's steps when a call is created, and when it has got its transport. */
+    private final class Steps extends ClientStreamTracer.Factory implements ClientInterceptor {
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(
+                MethodDescriptor<Q, R> method, io.grpc.CallOptions options, io.grpc.Channel next) {
+            beforeStart.run();
+            return next.newCall(method, options.withStreamTracerFactory(this));
+        }
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return new ClientStreamTracer() {
+                @Override
+                public void streamCreated(Attributes transport, Metadata sent) {
+                    beforeHeaders.run();
+                }
+            };
+        }
+    }
+}
