@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class AddressRace extends LoadBalancer {
     private static final String POLICY = "quorate_address_race";
     private static final long STAGGER_MILLIS = 250;
+    private static final Status LOST = Status.UNAVAILABLE.withDescription("the connection has ended");
 
     static {
         LoadBalancerRegistry.getDefaultRegistry().register(new Provider());
@@ -94,31 +95,14 @@ final class AddressRace extends LoadBalancer {
             winner = address;
             stopTimer();
             addresses.stream().filter(each -> !each.equals(address)).forEach(Subchannel::shutdown);
-        }
-        if (address.equals(winner)) {
-            follow(address, info);
+            publish(state, PickResult.withSubchannel(address));
+        } else if (address.equals(winner)) { // a call that begins now stays unsent, and is repeated on a new channel
+            publish(ConnectivityState.IDLE, PickResult.withError(LOST));
         } else if (winner == null && state == ConnectivityState.TRANSIENT_FAILURE && failed.add(address)) {
             startNext();
             if (failed.size() == addresses.size()) {
                 publish(state, PickResult.withError(info.getStatus()));
             }
-        }
-    }
-
-    private void follow(Subchannel address, ConnectivityStateInfo info) {
-        switch (info.getState()) {
-            case READY -> publish(info.getState(), PickResult.withSubchannel(address));
-            case CONNECTING -> publish(info.getState(), PickResult.withNoResult());
-            case TRANSIENT_FAILURE -> publish(info.getState(), PickResult.withError(info.getStatus()));
-            case IDLE ->
-                helper.updateBalancingState(info.getState(), new SubchannelPicker() {
-                    @Override
-                    public PickResult pickSubchannel(PickSubchannelArgs call) { // it began as the connection was lost
-                        helper.getSynchronizationContext().execute(address::requestConnection);
-                        return PickResult.withNoResult();
-                    }
-                });
-            case SHUTDOWN -> {}
         }
     }
 

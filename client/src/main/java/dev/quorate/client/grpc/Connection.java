@@ -60,7 +60,6 @@ final class Connection {
         if (state == ConnectivityState.READY) {
             established.complete(null);
         } else if (established.isDone()) {
-            channel.shutdown(); // or a call that is starting would connect again
             drain(); // calls that a GOAWAY lets finish go on
             return;
         } else if (state == ConnectivityState.TRANSIENT_FAILURE
@@ -170,7 +169,7 @@ final class Connection {
 
     /** Also after a GOAWAY, when grpc-java leaves it to the server to close the socket. */
     private void closeIfDrained() {
-        if (draining && calls.isEmpty()) {
+        if (draining && !calls.iterator().hasNext()) { // isEmpty() may miss a call while others come and go
             channel.shutdownNow();
         }
     }

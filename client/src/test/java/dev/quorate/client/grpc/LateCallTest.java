@@ -19,27 +19,31 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A write that starts while the client gives up its connection is either sent, or known to be unsent. */
+/** A write that starts while its connection is given up is either sent, or known to be unsent. */
 @Timeout(60)
 class LateCallTest {
     private static final int PREFACE_BYTES = 24;
     private static final int DATA = 0;
     private static final byte[] EMPTY_SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
+    private static final byte[] GOAWAY_AFTER_NO_STREAM = {0, 0, 8, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0};
 
     private record End(StatusCode code, boolean unprocessed) {}
 
     private volatile Runnable beforeStart = () -> {};
+    private volatile Runnable beforePick = () -> {};
     private volatile Runnable beforeHeaders = () -> {};
     private ServerSocket port;
     private GrpcChannel channel;
@@ -101,6 +105,25 @@ class LateCallTest {
         }
     }
 
+    @Test
+    void isUnprocessedIfTheServerEndsTheConnectionFirst() throws Exception {
+        CompletableFuture<End> earlier = put();
+        try (Socket server = accept()) {
+            server.getOutputStream().write(EMPTY_SETTINGS);
+            awaitRequest(server);
+            beforePick = () -> {
+                try {
+                    server.getOutputStream().write(GOAWAY_AFTER_NO_STREAM);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+                earlier.orTimeout(30, TimeUnit.SECONDS).join();
+            };
+
+            assertThat(put().get()).isEqualTo(new End(StatusCode.UNAVAILABLE, true));
+        }
+    }
+
     private Socket accept() throws IOException {
         Socket server = port.accept();
         server.setSoTimeout(30_000);
@@ -132,7 +155,7 @@ class LateCallTest {
         } while ((lengthAndType & 0xFF) != DATA);
     }
 
-    /** Runs the test's steps when a call is created, and when it has got its transport. */
+    /** Runs the test's steps when a call is created, when it starts, and when it has got its transport. */
     private final class Steps extends ClientStreamTracer.Factory implements ClientInterceptor {
         @Override
         public <Q, R> ClientCall<Q, R> interceptCall(
@@ -143,6 +166,7 @@ class LateCallTest {
 
         @Override
         public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            beforePick.run();
             return new ClientStreamTracer() {
                 @Override
                 public void streamCreated(Attributes transport, Metadata sent) {
