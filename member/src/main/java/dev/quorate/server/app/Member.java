@@ -473,7 +473,7 @@ public final class Member {
                     () -> log.status().isLeader(),
                     revision -> set.kv().compact(new CompactionRequest(revision, false)),
                     environment.clock());
-            auto.attempts.listIn(environment);
+            auto.attempts.listWhileLeading(environment, log::status);
             every(auto.intervalNanos(), TimeUnit.NANOSECONDS, auto::tick);
         }
     }

@@ -5,9 +5,11 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.raft.spi.ConsensusStatus;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,11 +20,14 @@ public final class RetriedWork {
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(7); // automatic compaction retries in six
+    private static final long NOT_LEADING = -1;
 
     private final Logger log;
     private final String action;
     private LongSupplier nanos = () -> 0;
+    private LongSupplier term = () -> 0; // constant if the work does not depend on leadership
     private @Nullable String cause; // of the last attempt
+    private long failedTerm;
     private long firstNanos;
     private long lastNanos;
     private long pauseNanos; // between the last two failures
@@ -39,15 +44,30 @@ public final class RetriedWork {
         environment.problems().watch(this::problems);
     }
 
+    /**
+     * Like {@link #listIn}, for work that only the leader does. Failures in different terms do not add up, because an
+     * election fails any attempt, and no success need lie between two elections.
+     */
+    public synchronized void listWhileLeading(Environment environment, Supplier<ConsensusStatus> log) {
+        term = () -> {
+            ConsensusStatus status = log.get();
+            return status.isLeader() ? status.term() : NOT_LEADING;
+        };
+        listIn(environment);
+    }
+
     /** Called after each attempt, with null if it has succeeded. */
     public synchronized void report(@Nullable Throwable failure) {
         boolean failed = cause != null;
         cause = failure == null ? null : FailureText.withRemedy(EtcdException.causeOf(failure));
         if (failure != null) {
             long now = nanos.getAsLong();
-            firstNanos = failed ? firstNanos : now;
-            pauseNanos = failed ? now - lastNanos : 0;
+            long current = term.getAsLong();
+            boolean again = failed && current == failedTerm && current != NOT_LEADING;
+            firstNanos = again ? firstNanos : now;
+            pauseNanos = again ? now - lastNanos : 0;
             lastNanos = now;
+            failedTerm = current;
         }
         if (failure != null && !failed) {
             log.atWarn().addKeyValue("error", cause).log("failed to " + action);
@@ -56,11 +76,11 @@ public final class RetriedWork {
         }
     }
 
-    /** An election fails any attempt once. Work whose retries have stopped has passed to another leader. */
+    /** An election fails any attempt once. Work whose retries have stopped is no longer needed. */
     private synchronized List<Problem> problems() {
         boolean retried =
                 nanos.getAsLong() - lastNanos < Math.max(QUIET_NANOS, Math.min(2 * pauseNanos, PAUSE_NANOS_MAX));
-        return cause != null && retried && lastNanos - firstNanos >= LASTING_NANOS
+        return cause != null && retried && lastNanos - firstNanos >= LASTING_NANOS && term.getAsLong() == failedTerm
                 ? List.of(ProblemCode.TASKS_FAILING.of(action, "it keeps failing to " + action + ": " + cause))
                 : List.of();
     }

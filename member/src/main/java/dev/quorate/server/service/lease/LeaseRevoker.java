@@ -74,7 +74,7 @@ final class LeaseRevoker {
         this.clock = environment.clock();
         this.faults = environment.faults();
         this.timer = environment.timer();
-        revocations.listIn(environment);
+        revocations.listWhileLeading(environment, consensus::status);
         this.lastTickNanos = clock.monotonicNanos();
         this.extendedNanos = lastTickNanos;
         this.expired = environment

@@ -14,6 +14,7 @@ import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.problem.StoreSpace;
 import dev.quorate.api.storage.memory.MapStorageEngine;
 import dev.quorate.membership.Membership;
+import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.runtime.Environment;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -215,6 +217,30 @@ class ProblemsTest {
                 .extracting(Problem::cause)
                 .containsExactly("it keeps failing to work: still no");
         seconds = 30;
+        assertThat(environment.problems().poll()).noneMatch(Problem::isCurrent);
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // the work needs only the clock and the list
+    void listsTheWorkOfALeaderOnlyWhileItKeepsFailingInOneTerm() {
+        Environment environment = new Environment(
+                clock, Metrics.NONE, null, null, null, null, null, null, null, new ProblemList(clock, Metrics.NONE));
+        AtomicReference<ConsensusStatus> status = new AtomicReference<>();
+        RetriedWork work = new RetriedWork(NOPLogger.NOP_LOGGER, "work");
+        work.listWhileLeading(environment, status::get);
+        long[][] leadersAndTerms = {{1, 1}, {2, 2}, {2, 2}, {1, 3}, {1, 4}};
+        for (long[] each : leadersAndTerms) {
+            seconds += 76;
+            status.set(new ConsensusStatus(1, each[0], each[1], 0, 0, 0));
+            work.report(new IOException("timed out"));
+            assertThat(environment.problems().poll()).isEmpty();
+        }
+
+        seconds += 76;
+        work.report(new IOException("timed out"));
+        assertThat(environment.problems().poll()).singleElement().matches(Problem::isCurrent);
+        seconds++;
+        status.set(new ConsensusStatus(1, 2, 5, 0, 0, 0));
         assertThat(environment.problems().poll()).noneMatch(Problem::isCurrent);
     }
 
