@@ -44,6 +44,7 @@ final class Connection {
     Connection(ManagedChannel channel, String purpose) {
         this.purpose = purpose;
         this.channel = channel;
+        follow(ConnectivityState.IDLE); // before anything connects, or a short connection could pass unseen
     }
 
     void open(Duration timeout, Scheduler scheduler) {
@@ -53,7 +54,7 @@ final class Connection {
                     timeout.toNanos());
             var unused = established.whenComplete((ready, failure) -> timer.cancel(false));
         }
-        follow(channel.getState(true));
+        channel.getState(true); // starts to connect
     }
 
     private void follow(ConnectivityState state) {
