@@ -473,7 +473,7 @@ public final class Member {
                     () -> log.status().isLeader(),
                     revision -> set.kv().compact(new CompactionRequest(revision, false)),
                     environment.clock());
-            auto.attempts.listWhileLeading(environment, log::status);
+            auto.attempts.listWhileLeading(environment, set.replication::leadingTerm);
             every(auto.intervalNanos(), TimeUnit.NANOSECONDS, auto::tick);
         }
     }

@@ -2,8 +2,10 @@
 package dev.quorate.server.replication;
 
 import dev.quorate.raft.spi.Consensus;
+import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.server.digest.Quarantine;
+import dev.quorate.server.runtime.RetriedWork;
 import org.apiguardian.api.API;
 
 /**
@@ -27,4 +29,10 @@ public record Replication(
         PeerCalls calls,
         Connections connections,
         Quarantine quarantine,
-        Roster roster) {}
+        Roster roster) {
+    /** Returns the term in which this member leads, or {@link RetriedWork#NOT_LEADING}. */
+    public long leadingTerm() {
+        ConsensusStatus status = consensus.status();
+        return status.isLeader() ? status.term() : RetriedWork.NOT_LEADING;
+    }
+}

@@ -5,11 +5,9 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.raft.spi.ConsensusStatus;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,10 +15,11 @@ import org.slf4j.Logger;
 /** Log of background work that is retried: one line when it begins to fail, and one when it recovers. Thread-safe. */
 @API(status = API.Status.INTERNAL)
 public final class RetriedWork {
+    public static final long NOT_LEADING = -1;
+
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(7); // automatic compaction retries in six
-    private static final long NOT_LEADING = -1;
 
     private final Logger log;
     private final String action;
@@ -47,12 +46,11 @@ public final class RetriedWork {
     /**
      * Like {@link #listIn}, for work that only the leader does. Failures in different terms do not add up, because an
      * election fails any attempt, and no success need lie between two elections.
+     *
+     * @param leadingTerm the term in which this member leads, or {@link #NOT_LEADING}
      */
-    public synchronized void listWhileLeading(Environment environment, Supplier<ConsensusStatus> log) {
-        term = () -> {
-            ConsensusStatus status = log.get();
-            return status.isLeader() ? status.term() : NOT_LEADING;
-        };
+    public synchronized void listWhileLeading(Environment environment, LongSupplier leadingTerm) {
+        term = leadingTerm;
         listIn(environment);
     }
 

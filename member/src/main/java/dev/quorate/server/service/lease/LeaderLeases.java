@@ -54,7 +54,7 @@ public final class LeaderLeases implements LeaseKeeping {
                 new LeaseCheckpoints.Peers(state.membership(), replication, settings),
                 clock,
                 settings.leases().checkpoint());
-        checkpoints.work.listWhileLeading(environment, replication.consensus()::status);
+        checkpoints.work.listWhileLeading(environment, replication::leadingTerm);
     }
 
     @Override

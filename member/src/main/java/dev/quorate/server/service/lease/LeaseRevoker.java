@@ -74,7 +74,7 @@ final class LeaseRevoker {
         this.clock = environment.clock();
         this.faults = environment.faults();
         this.timer = environment.timer();
-        revocations.listWhileLeading(environment, consensus::status);
+        revocations.listWhileLeading(environment, replication::leadingTerm);
         this.lastTickNanos = clock.monotonicNanos();
         this.extendedNanos = lastTickNanos;
         this.expired = environment

@@ -14,13 +14,16 @@ import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.problem.StoreSpace;
 import dev.quorate.api.storage.memory.MapStorageEngine;
 import dev.quorate.membership.Membership;
+import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.problem.ProblemList;
+import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.RetriedWork;
 import dev.quorate.watch.WatchHub;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -221,13 +224,18 @@ class ProblemsTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // the work needs only the clock and the list
+    @SuppressWarnings("NullAway") // the work needs only the clock, the list and the log's status
     void listsTheWorkOfALeaderOnlyWhileItKeepsFailingInOneTerm() {
         Environment environment = new Environment(
                 clock, Metrics.NONE, null, null, null, null, null, null, null, new ProblemList(clock, Metrics.NONE));
         AtomicReference<ConsensusStatus> status = new AtomicReference<>();
         RetriedWork work = new RetriedWork(NOPLogger.NOP_LOGGER, "work");
-        work.listWhileLeading(environment, status::get);
+        Consensus log = (Consensus) Proxy.newProxyInstance(
+                Consensus.class.getClassLoader(),
+                new Class<?>[] {Consensus.class},
+                (proxy, method, none) -> status.get());
+        work.listWhileLeading(
+                environment, new Replication(log, null, null, null, null, null, null, null, null)::leadingTerm);
         long[][] leadersAndTerms = {{1, 1}, {2, 2}, {2, 2}, {1, 3}, {1, 4}};
         for (long[] each : leadersAndTerms) {
             seconds += 76;
