@@ -17,11 +17,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What must hold once the faults have ended. The clients keep writing meanwhile. */
 final class CalmChecks {
+    private static final Pattern GAP_ERROR = Pattern.compile("lacks the entry (\\d+)\\. .*?, of (\\S+Z)\\.");
+
     private final Cluster cluster;
     private final History history;
 
@@ -111,8 +114,7 @@ final class CalmChecks {
     /** A restore may fail until the first full backup, and between a reported gap and the next one. */
     private boolean awaitsFullBackup(String error) throws IOException {
         return cluster.logged("saved a backup").size() < 2
-                || gapWarnings().stream()
-                        .anyMatch(warning -> error.contains("lacks the entry " + warning.index() + "."));
+                || gapWarnings().stream().anyMatch(warning -> warning.explains(error));
     }
 
     /** A leader's warning that the entries from an index up to the next full backup cannot be restored. */
@@ -123,11 +125,24 @@ final class CalmChecks {
                     json.get("index").getAsLong(), Instant.parse(json.get("ts").getAsString()));
         }
 
-        /** An upload that was in flight during the warning may have stored the first of these entries after all. */
         boolean covers(JsonObject before, JsonObject after) {
-            return index <= number(after, "firstIndex")
-                    && (index > number(before, "lastIndex")
-                            || time.isAfter(Instant.parse(before.get("lastTime").getAsString())));
+            return covers(
+                    number(before, "lastIndex"), before.get("lastTime").getAsString(), number(after, "firstIndex"));
+        }
+
+        /** Returns whether a restore has failed at the gap that this warning reports. */
+        boolean explains(String error) {
+            Matcher gap = GAP_ERROR.matcher(error);
+            if (!gap.find()) {
+                return false;
+            }
+            long missing = Long.parseLong(gap.group(1));
+            return covers(missing - 1, gap.group(2), missing);
+        }
+
+        /** An upload that was in flight during the warning may have stored the first of these entries after all. */
+        private boolean covers(long lastIndex, String lastTime, long nextIndex) {
+            return index <= nextIndex && (index > lastIndex || time.isAfter(Instant.parse(lastTime)));
         }
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.soak;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +19,9 @@ class CalmChecksTest {
               {"firstIndex":300,"lastIndex":400,"lastTime":"2026-05-01T06:00:40Z","segments":3},
               {"firstIndex":500,"lastIndex":550,"lastTime":"2026-05-01T06:00:55Z","segments":1}]}
             """;
+
+    private static final String RESTORE_ERROR = "Error: the log archive in s3://backups/soak lacks the entry 201. The"
+            + " last state before that has the revision 150, of 2026-05-01T06:00:20.112Z. \"quoratectl backup fetch\"";
 
     private static GapWarning warning(long index, int second) {
         return GapWarning.parse("{\"ts\":\"2026-05-01T06:00:" + second + ".000000Z\",\"index\":" + index + "}");
@@ -47,5 +51,23 @@ class CalmChecksTest {
     void twoWarningsForOneGapExcuseNoEarlierGap() {
         assertThatThrownBy(() -> check(warning(401, 45), warning(450, 49)))
                 .hasMessageContaining("silent gap: it has one between {\"firstIndex\":100");
+    }
+
+    @Test
+    void aWarningExplainsARestoreThatFailsAtItsEntry() {
+        assertThat(warning(201, 19).explains(RESTORE_ERROR)).isTrue();
+    }
+
+    @Test
+    void aWarningExplainsARestoreThatALateUploadHasTakenFurther() {
+        assertThat(warning(190, 29).explains(RESTORE_ERROR)).isTrue();
+    }
+
+    @Test
+    void aWarningExplainsNoOtherFailureOfARestore() {
+        assertThat(warning(190, 19).explains(RESTORE_ERROR)).isFalse();
+        assertThat(warning(401, 49).explains(RESTORE_ERROR)).isFalse();
+        assertThat(warning(201, 29).explains("Error: the bucket does not exist"))
+                .isFalse();
     }
 }
