@@ -14,7 +14,10 @@ import dev.quorate.Subscription;
 import dev.quorate.Txn;
 import dev.quorate.UnknownOutcomeException;
 import dev.quorate.View;
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.tests.soak.History.Line;
 import java.time.Duration;
@@ -47,6 +50,7 @@ final class JavaClients implements AutoCloseable {
     private static final String COUNT = ROOT + "count";
     private static final String DOOMED = ROOT + "doomed/";
     private static final Duration RECEIPT_TTL = Duration.ofMinutes(10); // longer than any outage
+    private static final int RECEIPTS_KEPT = 50;
     private static final int ACCOUNTS = 5;
     private static final int TOTAL = 1000;
 
@@ -58,6 +62,7 @@ final class JavaClients implements AutoCloseable {
     private final List<Future<?>> workers = new ArrayList<>();
     private final AtomicLong writes = new AtomicLong();
     private final Queue<Line> increments = new ConcurrentLinkedQueue<>(); // the successful ones
+    private final Queue<String> receipts = new ConcurrentLinkedQueue<>(); // that no call will retry
     private final Queue<String> doomedKeys = new ConcurrentLinkedQueue<>();
     private final View view; // of a prefix in which no later event reveals a loss
     private volatile boolean draining; // the workers begin no further step
@@ -214,8 +219,31 @@ final class JavaClients implements AutoCloseable {
                 increments.add(line);
             }
         };
-        while (!call(new Line(client, "count"), commit) && !ending) {
+        retry(client, "count", commit, random);
+        receipts.add(receipt);
+        if (receipts.size() > RECEIPTS_KEPT) {
+            String oldest = receipts.remove();
+            retry(client, "revoke receipt", line -> revokeReceipt(oldest, line), random);
+        }
+    }
+
+    private void retry(String client, String kind, Call call, SplittableRandom random) throws InterruptedException {
+        while (!call(new Line(client, kind), call) && !ending) {
             Conditions.pause(Duration.ofMillis(random.nextInt(500)));
+        }
+    }
+
+    /** Each new Raft leader resets all TTLs, so receipts never expire during the storms, and would look like a leak. */
+    private void revokeReceipt(String receipt, Line line) {
+        line.key = receipt;
+        RangeRequest read = RangeRequest.of(Bytes.utf8(receipt));
+        try {
+            for (KeyValue stored : store.services().kv().range(read).join().kvs()) {
+                store.services().leases().revoke(stored.lease()).join();
+            }
+        } catch (CompletionException e) {
+            line.outcome = "unknown";
+            line.error = e.getMessage();
         }
     }
 
