@@ -50,9 +50,13 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
     /**
      * Where the archive continues, and whether a restore can get there.
      *
-     * @param gap the first of the entries that the archive will never have; 0 if it continues without a gap
+     * @param gaps the first entry of each range that the archive will never have; a full backup may lie between two
      */
-    record Found(End end, Chain chain, long gap) {}
+    record Found(End end, Chain chain, List<Long> gaps) {
+        Found(End end, Chain chain) {
+            this(end, chain, List.of());
+        }
+    }
 
     /**
      * Finds the end of the archive, and checks that it has no gap since the last full backup.
@@ -91,12 +95,15 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
         } else if (!log.isEmpty() && log.get(log.size() - 1).last() > link.index()) {
             LOG.atWarn().addKeyValue("index", link.index() + 1).log("the log archive lacks an entry; repairing it");
         }
+        Entry earlier = log.isEmpty() && bases.size() > 1 ? bases.get(1) : null;
         if (!hasEntriesAfter(link.index())) {
-            return Optional.of(afterGap(timeline, link.index()));
+            long reached = earlier == null ? link.index() : reachedFrom(earlier, timeline);
+            List<Long> gaps =
+                    reached < link.index() ? List.of(reached + 1, link.index() + 1) : List.of(link.index() + 1);
+            return Optional.of(afterGaps(timeline, gaps));
         }
-        End end = new End(timeline, link.index(), link.hash(), mark);
-        Found found = new Found(end, state, 0);
-        return Optional.of(log.isEmpty() && bases.size() > 1 ? before(found, bases.get(1), current) : found);
+        Found found = new Found(new End(timeline, link.index(), link.hash(), mark), state);
+        return Optional.of(earlier == null ? found : before(found, earlier, current));
     }
 
     /**
@@ -152,35 +159,39 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
         }
     }
 
-    /** Gives up the entries after an index, which this member has deleted, or has received only as a snapshot. */
-    Found afterGap(TimelineId timeline, long index) {
-        return new Found(fromNow(timeline).end(), Chain.BROKEN, index + 1);
+    /** Gives up entries that this member has deleted, or has received only as a snapshot. */
+    Found afterGaps(TimelineId timeline, List<Long> gaps) {
+        return new Found(fromNow(timeline).end(), Chain.BROKEN, gaps);
     }
 
     /** Returns an archive that begins at the last applied entry, and so needs a full backup. */
     Found fromNow(TimelineId timeline) {
         LogMark now = source.mark();
-        return new Found(new End(timeline, now.index(), 0, now), Chain.BROKEN, 0);
+        return new Found(new End(timeline, now.index(), 0, now), Chain.BROKEN);
     }
 
     /** The entries just before a backup are archived too, so that each moment can be restored. */
     private Found before(Found found, Entry earlier, Supplier<@Nullable End> known) throws IOException {
         End backup = found.end();
-        List<SegmentName> chain = SegmentName.chain(catalog.log(backup.timeline(), earlier.index()), earlier.index());
-        long index =
-                chain.isEmpty() ? earlier.index() : chain.get(chain.size() - 1).last();
+        long index = reachedFrom(earlier, backup.timeline());
         End current = known.get();
         if (current != null && current.timeline().equals(backup.timeline()) && current.index() == index) {
             // An outvoted leader may have noted another revision, at which a replay by release 0.0.7 would fail.
             boolean differs = current.mark().index() == backup.index()
                     && current.mark().revision() != backup.mark().revision();
-            return differs ? found : new Found(current, found.chain(), 0);
+            return differs ? found : new Found(current, found.chain());
         } else if (index >= backup.index()) {
             return found;
         }
         return hasEntriesAfter(index)
-                ? new Found(new End(backup.timeline(), index, 0, earlier.mark()), found.chain(), 0)
-                : new Found(backup, found.chain(), index + 1);
+                ? new Found(new End(backup.timeline(), index, 0, earlier.mark()), found.chain())
+                : new Found(backup, found.chain(), List.of(index + 1));
+    }
+
+    /** Returns the last entry that the segments reach from a backup without a gap. */
+    private long reachedFrom(Entry backup, TimelineId timeline) throws IOException {
+        List<SegmentName> chain = SegmentName.chain(catalog.log(timeline, backup.index()), backup.index());
+        return chain.isEmpty() ? backup.index() : chain.get(chain.size() - 1).last();
     }
 
     private boolean hasEntriesAfter(long index) {

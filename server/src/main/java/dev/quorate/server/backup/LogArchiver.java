@@ -60,7 +60,7 @@ final class LogArchiver {
     private CompletableFuture<Void> upload = CompletableFuture.completedFuture(null); // the last one
     private long dueNanos; // when the next upload is due
     private String failure = ""; // of the last upload
-    private long reportedGap; // index of the last gap that was logged, so that the warning is not repeated
+    private List<Long> reportedGaps = List.of(); // the last ones, so that their warnings are not repeated
     private boolean closed;
 
     LogArchiver(BackupHost host, ArchiveCheck check, BackupLag lag, WriterTrust trust) {
@@ -102,18 +102,20 @@ final class LogArchiver {
     }
 
     private void continueAt(Found found) {
-        reportGap(found);
+        reportGaps(found);
         state.continueAt(found.end(), found.chain());
     }
 
-    private synchronized void reportGap(Found found) {
-        if (found.gap() != 0 && found.gap() != reportedGap) {
-            reportedGap = found.gap();
-            LOG.atWarn()
-                    .addKeyValue("index", found.gap())
-                    .log("the WAL no longer has entries that are not archived; the moments from that entry up to"
-                            + " the next full backup cannot be restored");
+    private synchronized void reportGaps(Found found) {
+        for (long gap : found.gaps()) {
+            if (!reportedGaps.contains(gap)) {
+                LOG.atWarn()
+                        .addKeyValue("index", gap)
+                        .log("the WAL no longer has entries that are not archived; the moments from that entry up to"
+                                + " the next full backup cannot be restored");
+            }
         }
+        reportedGaps = found.gaps().isEmpty() ? reportedGaps : found.gaps();
     }
 
     /** Notes the applied entry, and starts an upload if one is due. A former leader uploads what it has noted. */
@@ -150,7 +152,7 @@ final class LogArchiver {
             if (needed && !obsolete && restorable.isPresent() && !check.isInDoubt(timeline, backups)) {
                 Found found = check.find(timeline.id(), backups, state::end).orElse(null);
                 if (found != null && found.chain() == Chain.COMPLETE) {
-                    reportGap(found);
+                    reportGaps(found);
                     end = found.end();
                 }
             }
@@ -195,7 +197,7 @@ final class LogArchiver {
             for (End from = state.end(); from != null && from.index() < last && mayUpload(from); from = state.end()) {
                 Optional<Slice> slice = check.read(from.index() + 1, last);
                 if (slice.isEmpty()) {
-                    continueAt(check.afterGap(from.timeline(), from.index()));
+                    continueAt(check.afterGaps(from.timeline(), List.of(from.index() + 1)));
                     return;
                 }
                 put(from, slice.get());
