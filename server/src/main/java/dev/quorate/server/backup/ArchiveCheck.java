@@ -22,6 +22,7 @@ import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -52,11 +53,7 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
      *
      * @param gaps the first entry of each range that the archive will never have; a full backup may lie between two
      */
-    record Found(End end, Chain chain, List<Long> gaps) {
-        Found(End end, Chain chain) {
-            this(end, chain, List.of());
-        }
-    }
+    record Found(End end, Chain chain, List<Long> gaps) {}
 
     /**
      * Finds the end of the archive, and checks that it has no gap since the last full backup.
@@ -95,15 +92,21 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
         } else if (!log.isEmpty() && log.get(log.size() - 1).last() > link.index()) {
             LOG.atWarn().addKeyValue("index", link.index() + 1).log("the log archive lacks an entry; repairing it");
         }
-        Entry earlier = log.isEmpty() && bases.size() > 1 ? bases.get(1) : null;
-        if (!hasEntriesAfter(link.index())) {
-            long reached = earlier == null ? link.index() : reachedFrom(earlier, timeline);
-            List<Long> gaps =
-                    reached < link.index() ? List.of(reached + 1, link.index() + 1) : List.of(link.index() + 1);
-            return Optional.of(afterGaps(timeline, gaps));
+        End end = new End(timeline, link.index(), link.hash(), mark);
+        List<Long> gaps = new ArrayList<>();
+        // The entries before a backup are archived too, so that each moment can be restored.
+        for (End hole : log.isEmpty() ? holes(timeline, bases) : List.<End>of()) {
+            if (hasEntriesAfter(hole.index())) {
+                return Optional.of(new Found(before(end, hole, current.get()), state, gaps));
+            } else if (hole.index() < end.index()) {
+                gaps.add(hole.index() + 1);
+            }
         }
-        Found found = new Found(new End(timeline, link.index(), link.hash(), mark), state);
-        return Optional.of(earlier == null ? found : before(found, earlier, current));
+        if (hasEntriesAfter(end.index())) {
+            return Optional.of(new Found(end, state, gaps));
+        }
+        gaps.add(end.index() + 1);
+        return Optional.of(afterGaps(timeline, gaps));
     }
 
     /**
@@ -167,31 +170,41 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
     /** Returns an archive that begins at the last applied entry, and so needs a full backup. */
     Found fromNow(TimelineId timeline) {
         LogMark now = source.mark();
-        return new Found(new End(timeline, now.index(), 0, now), Chain.BROKEN);
+        return new Found(new End(timeline, now.index(), 0, now), Chain.BROKEN, List.of());
     }
 
-    /** The entries just before a backup are archived too, so that each moment can be restored. */
-    private Found before(Found found, Entry earlier, Supplier<@Nullable End> known) throws IOException {
-        End backup = found.end();
-        long index = reachedFrom(earlier, backup.timeline());
-        End current = known.get();
-        if (current != null && current.timeline().equals(backup.timeline()) && current.index() == index) {
+    /** Returns the end of the segments, and each backup between it and the latest one, the earliest first. */
+    private List<End> holes(TimelineId timeline, List<Entry> bases) throws IOException {
+        List<End> holes = new ArrayList<>();
+        long next = bases.get(0).index();
+        for (Entry base : bases) {
+            if (base.index() == next) {
+                continue;
+            }
+            List<SegmentName> log = catalog.log(timeline, base.index());
+            List<SegmentName> chain = SegmentName.chain(log, base.index());
+            long reached =
+                    chain.isEmpty() ? base.index() : chain.get(chain.size() - 1).last();
+            if (reached < next || holes.isEmpty()) {
+                holes.add(0, new End(timeline, reached, 0, base.mark()));
+            }
+            if (!log.isEmpty()) {
+                break;
+            }
+            next = base.index();
+        }
+        return holes;
+    }
+
+    /** Returns where to continue in order to fill a hole. The end that this member knows has a more precise mark. */
+    private static End before(End backup, End hole, @Nullable End current) {
+        if (current != null && current.timeline().equals(hole.timeline()) && current.index() == hole.index()) {
             // An outvoted leader may have noted another revision, at which a replay by release 0.0.7 would fail.
             boolean differs = current.mark().index() == backup.index()
                     && current.mark().revision() != backup.mark().revision();
-            return differs ? found : new Found(current, found.chain());
-        } else if (index >= backup.index()) {
-            return found;
+            return differs ? backup : current;
         }
-        return hasEntriesAfter(index)
-                ? new Found(new End(backup.timeline(), index, 0, earlier.mark()), found.chain())
-                : new Found(backup, found.chain(), List.of(index + 1));
-    }
-
-    /** Returns the last entry that the segments reach from a backup without a gap. */
-    private long reachedFrom(Entry backup, TimelineId timeline) throws IOException {
-        List<SegmentName> chain = SegmentName.chain(catalog.log(timeline, backup.index()), backup.index());
-        return chain.isEmpty() ? backup.index() : chain.get(chain.size() - 1).last();
+        return hole.index() < backup.index() ? hole : backup;
     }
 
     private boolean hasEntriesAfter(long index) {

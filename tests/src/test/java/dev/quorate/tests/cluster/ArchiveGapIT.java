@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.backup.BackupTimelines;
+import dev.quorate.server.backup.BackupTimelines.Span;
 import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.BackupFetch;
@@ -14,35 +15,40 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The new leader c has the writes that the archive lacks only as a snapshot. */
+/** The archive lacks writes, and has full backups between them. */
 @Tag("extended")
 class ArchiveGapIT extends AutopilotInstances {
     private static final List<String> PEERS = List.of("a", "b");
 
-    @ParameterizedTest
-    @CsvSource({"false, false", "true, false", "true, true"})
-    void aNewLeaderReportsEachGapThatItLeaves(boolean laterBackupExists, boolean writesFollowIt) throws Exception {
-        Path backups = work.resolve("backups");
-        String unusable = "backup-dir=" + Files.createFile(work.resolve("file")).resolve("backups");
+    private Path backups;
+    private String unusable;
+
+    @BeforeEach
+    void beginArchive() throws Exception {
+        backups = work.resolve("backups");
+        unusable = "backup-dir=" + Files.createFile(work.resolve("file")).resolve("backups");
         common.putAll(Map.of("backup-dir", backups.toString(), "backup-log-interval", "1s", "backup-retention", "999"));
         Collection<EmbeddedMember> members = startAll(SEEDS).values();
-        Conditions.await(
-                "a backup", () -> Files.exists(backups) && !spans(backups).isEmpty());
+        Conditions.await("a backup", () -> Files.exists(backups) && !spans().isEmpty());
         members.forEach(EmbeddedMember::close);
+    }
 
-        writeWithoutArchive(unusable);
-        if (laterBackupExists) {
-            members = startAll(PEERS, "backup-log-interval=0s", "backup-interval=3s")
-                    .values();
-            Conditions.await("a later backup", () -> spans(backups).size() > 1);
-            members.forEach(EmbeddedMember::close);
+    /** The new leader c has the writes that the archive lacks only as a snapshot. */
+    @ParameterizedTest
+    @CsvSource({"0, true", "1, false", "2, true"})
+    void aNewLeaderReportsEachGapThatItLeaves(int laterBackups, boolean writesFollow) throws Exception {
+        for (int i = 0; i < laterBackups; i++) {
+            writeWithoutArchive();
+            saveTwoBackupsWithoutArchive();
         }
-        if (writesFollowIt) {
-            writeWithoutArchive(unusable);
+        if (writesFollow) {
+            writeWithoutArchive();
         }
 
         Collection<EmbeddedMember> peers = startAll(PEERS, unusable).values();
@@ -61,19 +67,32 @@ class ArchiveGapIT extends AutopilotInstances {
                 },
                 leader -> leader == id);
 
-        Conditions.await("segments after the gap", () -> {
+        Conditions.await("segments after the gaps", () -> {
             confirm(() -> c.client().put("key", "value"));
-            return spans(backups).stream().skip(1).anyMatch(span -> span.segments() > 0);
+            return spans().stream().skip(1).anyMatch(span -> span.segments() > 0);
         });
-        for (BackupTimelines.Span span : spans(backups).subList(0, writesFollowIt ? 2 : 1)) {
-            long missing = span.last().index() + 1;
+        List<Span> spans = spans();
+        for (int i = 0; i == 0 || spans.get(i).segments() == 0; i++) {
+            long missing = spans.get(i).last().index() + 1;
             assertThat(hasLogged("cannot be restored index=" + missing + "["))
-                    .as("a warning of the gap after " + span)
+                    .as("a warning of the entry " + missing + " in " + spans)
                     .isTrue();
         }
     }
 
-    private void writeWithoutArchive(String unusable) throws Exception {
+    @Test
+    void aNewLeaderFillsEachGapThatItsWalHas() throws Exception {
+        saveTwoBackupsWithoutArchive();
+        saveTwoBackupsWithoutArchive(); // the restart has added entries
+        assertThat(spans()).hasSizeGreaterThan(2);
+
+        startAll(PEERS);
+
+        Conditions.await("an archive without gaps", () -> spans().size() == 1);
+        assertThat(hasLogged("cannot be restored")).isFalse();
+    }
+
+    private void writeWithoutArchive() throws Exception {
         List<EmbeddedMember> writers =
                 List.copyOf(startAll(PEERS, unusable, "snapshot-count=10", "snapshot-catchup-entries=1")
                         .values());
@@ -84,8 +103,17 @@ class ArchiveGapIT extends AutopilotInstances {
         writers.forEach(EmbeddedMember::close);
     }
 
-    private static List<BackupTimelines.Span> spans(Path location) throws IOException {
-        try (BackupStore store = BackupFetch.open(location.toString(), null)) {
+    /** The cluster is idle, so the two have the same index. */
+    private void saveTwoBackupsWithoutArchive() throws Exception {
+        int earlier = spans().size();
+        Collection<EmbeddedMember> members =
+                startAll(PEERS, "backup-log-interval=0s", "backup-interval=3s").values();
+        Conditions.await("two backups", () -> spans().stream().skip(earlier).anyMatch(span -> span.backups() > 1));
+        members.forEach(EmbeddedMember::close);
+    }
+
+    private List<Span> spans() throws IOException {
+        try (BackupStore store = BackupFetch.open(backups.toString(), null)) {
             return new BackupTimelines(store).spans();
         }
     }
