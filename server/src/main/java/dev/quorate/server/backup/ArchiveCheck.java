@@ -94,10 +94,20 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
         }
         End end = new End(timeline, link.index(), link.hash(), mark);
         List<Long> gaps = new ArrayList<>();
-        // The entries before a backup are archived too, so that each moment can be restored.
+        // The entries before a backup are archived too, so that each moment can be restored. Further back, that needs
+        // this member's marks: without them, a restore to a time would return a much older state.
         for (End hole : log.isEmpty() ? holes(timeline, bases) : List.<End>of()) {
-            if (hasEntriesAfter(hole.index())) {
-                return Optional.of(new Found(before(end, hole, current.get()), state, gaps));
+            End own = current.get();
+            if (own != null
+                    && own.timeline().equals(timeline)
+                    && own.index() == hole.index()
+                    && hasEntriesAfter(own.index())) {
+                // An outvoted leader may have noted another revision, at which a replay by release 0.0.7 would fail.
+                boolean differs =
+                        own.mark().index() == end.index() && own.mark().revision() != mark.revision();
+                return Optional.of(new Found(differs ? end : own, state, gaps));
+            } else if (hole.index() >= bases.get(1).index() && hasEntriesAfter(hole.index())) {
+                return Optional.of(new Found(hole.index() < end.index() ? hole : end, state, gaps));
             } else if (hole.index() < end.index()) {
                 gaps.add(hole.index() + 1);
             }
@@ -194,17 +204,6 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
             next = base.index();
         }
         return holes;
-    }
-
-    /** Returns where to continue in order to fill a hole. The end that this member knows has a more precise mark. */
-    private static End before(End backup, End hole, @Nullable End current) {
-        if (current != null && current.timeline().equals(hole.timeline()) && current.index() == hole.index()) {
-            // An outvoted leader may have noted another revision, at which a replay by release 0.0.7 would fail.
-            boolean differs = current.mark().index() == backup.index()
-                    && current.mark().revision() != backup.mark().revision();
-            return differs ? backup : current;
-        }
-        return hole.index() < backup.index() ? hole : backup;
     }
 
     private boolean hasEntriesAfter(long index) {

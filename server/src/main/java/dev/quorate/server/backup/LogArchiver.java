@@ -111,8 +111,8 @@ final class LogArchiver {
             if (!reportedGaps.contains(gap)) {
                 LOG.atWarn()
                         .addKeyValue("index", gap)
-                        .log("the WAL no longer has entries that are not archived; the moments from that entry up to"
-                                + " the next full backup cannot be restored");
+                        .log("the WAL no longer has entries that are not archived, or the leader lacks their times;"
+                                + " the moments from that entry up to the next full backup cannot be restored");
             }
         }
         reportedGaps = found.gaps().isEmpty() ? reportedGaps : found.gaps();

@@ -10,6 +10,10 @@ import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.ObjectStore;
 import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.server.backup.BackupTimelines.Span;
+import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.store.BackupBucket;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.config.BackupConfig;
@@ -20,6 +24,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -29,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real member whose bucket accepts uploads, and never completes them. */
+/** A real member whose uploads to a bucket hang or fail. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BucketMemberTest {
     private static final BackupConfig BUCKET = BackupConfig.DEFAULTS.withUrl(Optional.of("s3://bucket/prefix"));
@@ -40,11 +45,39 @@ class BucketMemberTest {
     private final Semaphore hanging = new Semaphore(0);
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
-    private final class HangingBucket extends MemoryBucket implements ObjectStore.Provider {
-        HangingBucket() {
+    private abstract static class Bucket extends MemoryBucket implements ObjectStore.Provider {
+        Bucket() {
             super(10);
         }
 
+        @Override
+        public ObjectStore open(String url) {
+            return this;
+        }
+
+        @Override
+        public Encryption readKeys(Path file) {
+            throw new IllegalArgumentException("no key");
+        }
+    }
+
+    private static final class RefusingBucket extends Bucket {
+        volatile boolean refusesSegments;
+
+        @Override
+        public void put(String name, Content content) throws IOException {
+            if (refusesSegments && SegmentName.parse(name) != null) {
+                throw new IOException("access denied");
+            }
+            super.put(name, content);
+        }
+
+        List<Span> spans() throws IOException {
+            return new BackupTimelines(new BackupBucket(this, null, () -> 0)).spans();
+        }
+    }
+
+    private final class HangingBucket extends Bucket {
         @Override
         public void put(String name, Content content) throws IOException {
             content.writeTo(new OutputStream() {
@@ -66,16 +99,6 @@ class BucketMemberTest {
                 }
             });
         }
-
-        @Override
-        public ObjectStore open(String url) {
-            return this;
-        }
-
-        @Override
-        public Encryption readKeys(Path file) {
-            throw new IllegalArgumentException("no key");
-        }
     }
 
     private MemberConfig with(BackupConfig backup) {
@@ -93,8 +116,12 @@ class BucketMemberTest {
     }
 
     private RunningMember launch(MemberConfig config) {
+        return launch(config, new HangingBucket());
+    }
+
+    private RunningMember launch(MemberConfig config, Bucket bucket) {
         Adapters adapters = Adapters.INSTALLED
-                .with(ObjectStore.Provider.class, new HangingBucket())
+                .with(ObjectStore.Provider.class, bucket)
                 .with(SnapshotFormat.class, ArchiveModel.FORMAT);
         return RunningMember.launch(LaunchSettings.of(config), Metrics.NONE, adapters, new StartWaits());
     }
@@ -106,15 +133,42 @@ class BucketMemberTest {
                 launch(with(BUCKET.withLogInterval(Duration.ofSeconds(1)))).awaitReady()) {
             for (int upload = 0; upload < 2; upload++) {
                 hanging.acquire();
-                member.services()
-                        .kv()
-                        .put(PutRequest.of(Bytes.utf8("key"), Bytes.utf8("value")))
-                        .join();
+                write(member);
             }
             assertThat(member.failure()).isNotDone();
         } finally {
             released.complete(null);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void archivesTheEntriesThatSeveralBackupsHavePassed() {
+        RefusingBucket bucket = new RefusingBucket();
+        Duration second = Duration.ofSeconds(1);
+        BackupConfig often = BUCKET.withLogInterval(second).withInterval(second).withRetention(999);
+        try (RunningMember member = launch(with(often), bucket).awaitReady()) {
+            Conditions.await("a backup with segments", () -> {
+                write(member);
+                return bucket.spans().stream().anyMatch(span -> span.segments() > 0);
+            });
+            bucket.refusesSegments = true;
+            Conditions.await("three backups without segments", () -> {
+                write(member);
+                return bucket.spans().size() > 3;
+            });
+
+            bucket.refusesSegments = false;
+
+            Conditions.await("an archive without gaps", () -> bucket.spans().size() == 1);
+        }
+    }
+
+    private static void write(RunningMember member) {
+        member.services()
+                .kv()
+                .put(PutRequest.of(Bytes.utf8("key"), Bytes.utf8("value")))
+                .join();
     }
 
     private void assertRefused(MemberConfig config, String message) {

@@ -54,21 +54,33 @@ class ArchiveGapIT extends AutopilotInstances {
         Collection<EmbeddedMember> peers = startAll(PEERS, unusable).values();
         EmbeddedMember c = start("c").get();
         long id = c.maintenance().status().join().header().memberId();
-        Conditions.retry(
-                "the leadership of c",
-                () -> {
-                    for (EmbeddedMember peer : peers) {
-                        peer.maintenance()
-                                .moveLeader(id)
-                                .exceptionally(notLeader -> null)
-                                .join();
-                    }
-                    return c.maintenance().status().join().leader();
-                },
-                leader -> leader == id);
+        awaitWarningForEachGap(() -> {
+            for (EmbeddedMember peer : peers) {
+                peer.maintenance()
+                        .moveLeader(id)
+                        .exceptionally(notLeader -> null)
+                        .join();
+            }
+            return c.client().put("key", "value");
+        });
+    }
 
+    /** A restore to a time in a filled gap would return the state of the backup before it. */
+    @Test
+    void aNewLeaderReportsTheEarlierGapsWhoseTimesItLacks() throws Exception {
+        saveTwoBackupsWithoutArchive();
+        saveTwoBackupsWithoutArchive(); // the restart has added entries
+        Span first = spans().get(0);
+
+        EmbeddedMember a = startAll(PEERS).get("a");
+
+        awaitWarningForEachGap(() -> a.client().put("key", "value"));
+        assertThat(spans().get(0)).isEqualTo(first);
+    }
+
+    private void awaitWarningForEachGap(Conditions.Attempt<Object> write) throws IOException {
         Conditions.await("segments after the gaps", () -> {
-            confirm(() -> c.client().put("key", "value"));
+            confirm(write);
             return spans().stream().skip(1).anyMatch(span -> span.segments() > 0);
         });
         List<Span> spans = spans();
@@ -78,18 +90,6 @@ class ArchiveGapIT extends AutopilotInstances {
                     .as("a warning of the entry " + missing + " in " + spans)
                     .isTrue();
         }
-    }
-
-    @Test
-    void aNewLeaderFillsEachGapThatItsWalHas() throws Exception {
-        saveTwoBackupsWithoutArchive();
-        saveTwoBackupsWithoutArchive(); // the restart has added entries
-        assertThat(spans()).hasSizeGreaterThan(2);
-
-        startAll(PEERS);
-
-        Conditions.await("an archive without gaps", () -> spans().size() == 1);
-        assertThat(hasLogged("cannot be restored")).isFalse();
     }
 
     private void writeWithoutArchive() throws Exception {
