@@ -72,9 +72,9 @@ class ArchiveGapIT extends AutopilotInstances {
         saveTwoBackupsWithoutArchive(); // the restart has added entries
         Span first = spans().get(0);
 
-        EmbeddedMember a = startAll(PEERS).get("a");
+        EmbeddedMember peer = startAll(PEERS).values().iterator().next();
 
-        awaitWarningForEachGap(() -> a.client().put("key", "value"));
+        awaitWarningForEachGap(() -> peer.client().put("key", "value"));
         assertThat(spans().get(0)).isEqualTo(first);
     }
 
