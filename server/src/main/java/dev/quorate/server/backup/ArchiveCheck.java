@@ -100,7 +100,7 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
             End own = current.get();
             if (own != null
                     && own.timeline().equals(timeline)
-                    && own.index() == hole.index()
+                    && own.index() <= hole.index() // an answer may be lost, or retention has deleted a backup
                     && hasEntriesAfter(own.index())) {
                 // An outvoted leader may have noted another revision, at which a replay by release 0.0.7 would fail.
                 boolean differs =

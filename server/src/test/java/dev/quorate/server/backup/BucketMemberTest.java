@@ -63,11 +63,16 @@ class BucketMemberTest {
 
     private static final class RefusingBucket extends Bucket {
         volatile boolean refusesSegments;
+        volatile boolean storesOneRefused;
 
         @Override
         public void put(String name, Content content) throws IOException {
             if (refusesSegments && SegmentName.parse(name) != null) {
-                throw new IOException("access denied");
+                if (storesOneRefused) {
+                    storesOneRefused = false;
+                    super.put(name, content);
+                }
+                throw new IOException("the request has timed out");
             }
             super.put(name, content);
         }
@@ -143,7 +148,7 @@ class BucketMemberTest {
 
     @Test
     @Tag("slow")
-    void archivesTheEntriesThatSeveralBackupsHavePassed() {
+    void archivesTheEntriesThatSeveralBackupsHavePassed() throws IOException {
         RefusingBucket bucket = new RefusingBucket();
         Duration second = Duration.ofSeconds(1);
         BackupConfig often = BUCKET.withLogInterval(second).withInterval(second).withRetention(999);
@@ -153,10 +158,13 @@ class BucketMemberTest {
                 return bucket.spans().stream().anyMatch(span -> span.segments() > 0);
             });
             bucket.refusesSegments = true;
-            Conditions.await("three backups without segments", () -> {
-                write(member);
-                return bucket.spans().size() > 3;
-            });
+            for (int i = 0; i < 5; i++) { // more than one segment holds
+                write(member, "v".repeat(1 << 20));
+            }
+            awaitBackupsWithoutSegments(3, member, bucket);
+            bucket.storesOneRefused = true; // so the location is ahead of what the leader knows
+            Conditions.await("a segment without an answer", () -> !bucket.storesOneRefused);
+            awaitBackupsWithoutSegments(2, member, bucket);
 
             bucket.refusesSegments = false;
 
@@ -164,10 +172,23 @@ class BucketMemberTest {
         }
     }
 
+    private static void awaitBackupsWithoutSegments(int count, RunningMember member, RefusingBucket bucket)
+            throws IOException {
+        int expected = bucket.spans().size() + count;
+        Conditions.await(count + " backups without segments", () -> {
+            write(member);
+            return bucket.spans().size() >= expected;
+        });
+    }
+
     private static void write(RunningMember member) {
+        write(member, "value");
+    }
+
+    private static void write(RunningMember member, String value) {
         member.services()
                 .kv()
-                .put(PutRequest.of(Bytes.utf8("key"), Bytes.utf8("value")))
+                .put(PutRequest.of(Bytes.utf8("key"), Bytes.utf8(value)))
                 .join();
     }
 
