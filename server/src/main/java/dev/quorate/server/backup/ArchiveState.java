@@ -90,13 +90,20 @@ final class ArchiveState {
         if (mark.index() > known && (end == null || mark.index() >= end.index)) {
             marks.add(mark);
         }
-        if (marks.size() > MARKS_MAX) { // during an outage, the times become less precise
-            List<LogMark> half = IntStream.rangeClosed(0, MARKS_MAX / 2)
-                    .mapToObj(i -> marks.get(2 * i))
-                    .toList();
-            marks.clear();
-            marks.addAll(half);
+        for (long millis = 2_000; marks.size() > MARKS_MAX; millis *= 2) {
+            keepLastMarkOfEach(millis);
         }
+    }
+
+    /** Thins by time, not by position, so that the start of a long outage is as precise as the rest. */
+    private void keepLastMarkOfEach(long millis) {
+        List<LogMark> kept = IntStream.range(0, marks.size())
+                .filter(i -> i == marks.size() - 1
+                        || marks.get(i).millis() / millis != marks.get(i + 1).millis() / millis)
+                .mapToObj(marks::get)
+                .toList();
+        marks.clear();
+        marks.addAll(kept);
     }
 
     /** Returns the index of the last mark that is not archived; 0 if there is none. */
