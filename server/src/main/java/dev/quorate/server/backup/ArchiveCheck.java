@@ -97,16 +97,15 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
         // The entries before a backup are archived too, so that each moment can be restored. Further back, that needs
         // this member's marks: without them, a restore to a time would return a much older state.
         for (End hole : log.isEmpty() ? holes(timeline, bases) : List.<End>of()) {
-            End own = current.get();
-            if (own != null
-                    && own.timeline().equals(timeline)
-                    && own.index() <= hole.index() // an answer may be lost, or retention has deleted a backup
-                    && hasEntriesAfter(own.index())) {
+            End own = withMarksAfter(hole, current.get());
+            // The first hole is ahead of this member after a lost answer, or once retention has deleted a backup. A
+            // later one may only seem so, because an upload has passed the first one since the listing.
+            if (own != null && (own.index() == hole.index() || !gaps.isEmpty()) && hasEntriesAfter(own.index())) {
                 // An outvoted leader may have noted another revision, at which a replay by release 0.0.7 would fail.
                 boolean differs =
                         own.mark().index() == end.index() && own.mark().revision() != mark.revision();
                 return Optional.of(new Found(differs ? end : own, state, gaps));
-            } else if (hole.index() >= bases.get(1).index() && hasEntriesAfter(hole.index())) {
+            } else if ((own != null || hole.index() >= bases.get(1).index()) && hasEntriesAfter(hole.index())) {
                 return Optional.of(new Found(hole.index() < end.index() ? hole : end, state, gaps));
             } else if (hole.index() < end.index()) {
                 gaps.add(hole.index() + 1);
@@ -204,6 +203,11 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
             next = base.index();
         }
         return holes;
+    }
+
+    /** Returns this member's end of the archive, if it has noted the times of all entries after a hole. */
+    private static @Nullable End withMarksAfter(End hole, @Nullable End own) {
+        return own != null && own.timeline().equals(hole.timeline()) && own.index() <= hole.index() ? own : null;
     }
 
     private boolean hasEntriesAfter(long index) {

@@ -64,10 +64,13 @@ class BucketMemberTest {
     private static final class RefusingBucket extends Bucket {
         volatile boolean refusesSegments;
         volatile boolean storesOneRefused;
+        volatile long refusedFrom; // the first entry of the last refused segment
 
         @Override
         public void put(String name, Content content) throws IOException {
-            if (refusesSegments && SegmentName.parse(name) != null) {
+            SegmentName segment = SegmentName.parse(name);
+            if (refusesSegments && segment != null) {
+                refusedFrom = segment.first();
                 if (storesOneRefused) {
                     storesOneRefused = false;
                     super.put(name, content);
@@ -161,24 +164,22 @@ class BucketMemberTest {
             for (int i = 0; i < 5; i++) { // more than one segment holds
                 write(member, "v".repeat(1 << 20));
             }
-            awaitBackupsWithoutSegments(3, member, bucket);
+            int spans = bucket.spans().size();
+            Conditions.await("three backups without segments", () -> {
+                write(member);
+                return bucket.spans().size() >= spans + 3;
+            });
+            long first = bucket.refusedFrom;
             bucket.storesOneRefused = true; // so the location is ahead of what the leader knows
-            Conditions.await("a segment without an answer", () -> !bucket.storesOneRefused);
-            awaitBackupsWithoutSegments(2, member, bucket);
+            Conditions.await("an upload that skips the stored entries", () -> {
+                write(member);
+                return bucket.refusedFrom > first;
+            });
 
             bucket.refusesSegments = false;
 
             Conditions.await("an archive without gaps", () -> bucket.spans().size() == 1);
         }
-    }
-
-    private static void awaitBackupsWithoutSegments(int count, RunningMember member, RefusingBucket bucket)
-            throws IOException {
-        int expected = bucket.spans().size() + count;
-        Conditions.await(count + " backups without segments", () -> {
-            write(member);
-            return bucket.spans().size() >= expected;
-        });
     }
 
     private static void write(RunningMember member) {
