@@ -25,6 +25,9 @@ import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 final class S3Failures {
     static final String NOT_S3 = "the response is not that of an S3 service; check the endpoint and any proxy";
 
+    /** Replaces the JDK's text for a body that ends before its length or its last chunk. */
+    private static final String CUT_SHORT = "the service closed the connection before the end of its response";
+
     /** Codes of transient failures that can come with a status below 500. */
     private static final Set<String> TRANSIENT = Set.of(
             "BadDigest",
@@ -65,7 +68,7 @@ final class S3Failures {
                 .toList();
         Throwable root = chain.get(chain.size() - 1);
         String outer = FailureText.of(failure);
-        String text = credentials.quote(FailureText.of(root));
+        String text = credentials.quote(FailureText.of(root).replace("Premature EOF", CUT_SHORT));
         Optional<Throwable> certificate =
                 chain.stream().filter(CertificateException.class::isInstance).findFirst();
         if (root instanceof Credentials.Failure missing) {

@@ -2,7 +2,6 @@
 package dev.quorate.s3;
 
 import java.io.ByteArrayInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -13,7 +12,7 @@ import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.HeadObjectRequest;
 
-/** Detects an XML response that breaks off. The JDK reports a regular end, so it would look like a wrong endpoint. */
+/** Reads an XML response before the SDK parses it, so that one that breaks off does not look like a wrong endpoint. */
 final class WholeResponses implements ExecutionInterceptor {
     @Override
     public Optional<InputStream> modifyHttpResponseContent(
@@ -28,11 +27,7 @@ final class WholeResponses implements ExecutionInterceptor {
             return context.responseBody();
         }
         try (InputStream in = context.responseBody().get()) {
-            byte[] body = in.readNBytes(Integer.parseInt(length));
-            if (body.length < Integer.parseInt(length)) {
-                throw new EOFException("the response broke off");
-            }
-            return Optional.of(new ByteArrayInputStream(body));
+            return Optional.of(new ByteArrayInputStream(in.readAllBytes()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

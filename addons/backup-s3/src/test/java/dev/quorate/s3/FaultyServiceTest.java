@@ -459,7 +459,7 @@ class FaultyServiceTest {
             assertThatIOException()
                     .isThrownBy(() -> store.list("", "", ""))
                     .isInstanceOf(TransientException.class)
-                    .withMessageContaining("broke off");
+                    .withMessageEndingWith("closed the connection before the end of its response");
         }
         try (RefusingPort port = new RefusingPort()) {
             try (ObjectStore refused = new S3Provider().open("s3://bucket" + parameters + port.number())) {
