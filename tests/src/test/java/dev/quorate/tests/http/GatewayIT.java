@@ -57,7 +57,7 @@ class GatewayIT {
 
     /** Text of a syntax error, which each JSON library words differently. */
     private static final Pattern SYNTAX_ERROR = Pattern.compile(
-            "(?<=\"message\":\")(?:invalid JSON: |invalid character "
+            "(?<=\"message\":\")(?:invalid JSON: |invalid character |invalid escape sequence "
                     + "|(?:proto: )?unexpected EOF|proto: syntax error [^\"]*invalid escape code)(?:[^\"\\\\]++|\\\\.)*+");
 
     private static final Pattern MEMBERS = Pattern.compile("(?<=\"members\":\\[)\\{.*\\}(?=\\])");
