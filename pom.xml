@@ -52,7 +52,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -119,7 +119,8 @@
     <!-- Set this to -Xlint:all to see all warnings of a module at once. -->
     <compiler.werror>-Werror</compiler.werror>
     <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.jvm.access}</argLine> <!-- for the JVMs of tests, which run for seconds -->
-    <test.jvm.access></test.jvm.access>
+    <!-- RocksDB, bbolt's file lock and Netty call native code, and Netty uses sun.misc.Unsafe. -->
+    <test.jvm.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.access>
     <!-- Further lint checks to disable, such as ",-classfile". A module that sets this states the reason. -->
     <compiler.lint.off></compiler.lint.off>
     <!-- Directory with the configuration of the static checks. -->
@@ -369,11 +370,24 @@
         <artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version>
         <executions>
           <execution>
+            <id>tools</id><goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Quorate needs JDK 25 or later, but Maven runs on ${java.version}; set JAVA_HOME to a newer JDK.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Quorate needs Maven 3.10 or later, but this is ${maven.version}; use ./mvnw in place of mvn.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+          <execution>
             <id>environment</id><goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
-                <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
                 <banDuplicatePomDependencyVersions/>
                 <dependencyConvergence/>
               </rules>
@@ -488,14 +502,6 @@
         <black-box.phase>integration-test</black-box.phase>
         <checks.phase>verify</checks.phase>
         <assemble.phase>package</assemble.phase>
-      </properties>
-    </profile>
-    <profile>
-      <!-- RocksDB, JNA and Netty load native code, and protobuf uses sun.misc.Unsafe. Newer JVMs warn unless this is permitted. -->
-      <id>java-24</id>
-      <activation><jdk>[24,)</jdk></activation>
-      <properties>
-        <test.jvm.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.access>
       </properties>
     </profile>
     <profile>

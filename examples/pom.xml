@@ -8,7 +8,7 @@
   <description>Programs that use Quorate as any other project does. They are not a module of its build.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <example>ConfigurationView</example>
   </properties>

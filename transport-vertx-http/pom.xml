@@ -24,7 +24,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-wire</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId>
-      <!-- Its POM adds Jackson 3 if Maven runs on JDK 21 or later. -->
+      <!-- Its POM adds Jackson 3 beside Jackson 2, depending on the JDK of the build. -->
       <exclusions><exclusion><groupId>tools.jackson.core</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>

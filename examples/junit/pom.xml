@@ -8,7 +8,7 @@
   <description>Tests of an application that uses jetcd or Quorate's library, without Docker.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <jetcd.version>0.8.7</jetcd.version>
     <junit.version>6.1.3</junit.version>

@@ -9,7 +9,7 @@
 
   <properties>
     <boot.version>4.2.0</boot.version> <!-- or 3.5.16 -->
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>

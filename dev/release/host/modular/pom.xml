@@ -5,7 +5,7 @@
   <description>An application with a module descriptor. dev/release/outside builds it, and sets quorate.version.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 

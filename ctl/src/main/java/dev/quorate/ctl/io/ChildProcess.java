@@ -27,8 +27,8 @@ public final class ChildProcess {
     private static final String SHELL = "/bin/sh";
     private static final boolean WINDOWS = File.separatorChar == '\\';
 
-    /** Finds the text of {@code strerror} in "error=2, Text" (Java 17) and "error: 2 (Text)" (Java 25). */
-    private static final Pattern SYSTEM_ERROR = Pattern.compile("error(?:=\\d+, |: \\d+ \\()([^)]+)");
+    /** Finds the text of {@code strerror} in "error: 2 (Text)". */
+    private static final Pattern SYSTEM_ERROR = Pattern.compile("error: \\d+ \\(([^)]+)");
 
     private ChildProcess() {}
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /**
  * Parses the flags and arguments of one command with picocli, by the rules and with the messages of pflag.
  *
- * <p>No lambda implements an interface of picocli: Java 17 cannot archive its classes then.
+ * <p>No lambda implements an interface of picocli, whose class files are too old for the JVM to archive such a lambda.
  */
 final class FlagParser implements IFactory, IParameterPreprocessor {
     private final Map<String, Flag> flags;

@@ -96,7 +96,7 @@ final class LocalFile implements Disk.BlockFile {
 
     @Override
     public void read(long offset, byte[] into) throws IOException {
-        use((int) (Thread.currentThread().getId() % READERS), file -> {
+        use((int) (Thread.currentThread().threadId() % READERS), file -> {
             file.seek(offset);
             file.readFully(into);
         });

@@ -15,7 +15,7 @@ final class Pins {
 
     /** Returns the counter that the current thread should use. */
     static int counter() {
-        return (int) (Thread.currentThread().getId() % COUNTERS) * DISTANCE;
+        return (int) (Thread.currentThread().threadId() % COUNTERS) * DISTANCE;
     }
 
     void add(int counter) {

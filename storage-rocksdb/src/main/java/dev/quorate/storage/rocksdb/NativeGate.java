@@ -18,7 +18,7 @@ final class NativeGate {
     private final AtomicInteger closing = new AtomicInteger();
 
     private static int place() {
-        return (int) (Thread.currentThread().getId() % STRIPES) * SPREAD;
+        return (int) (Thread.currentThread().threadId() % STRIPES) * SPREAD;
     }
 
     void enter() {

@@ -7,9 +7,7 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Memory, threads and garbage collections of the JVM under the names of the Go runtime ({@code go_*}), which dashboards
@@ -20,10 +18,7 @@ import java.util.Map;
 final class GoRuntimeText {
     private static final double MILLIS_PER_SECOND = 1000;
 
-    private Map<Long, Long> allocatedByThread = Map.of(); // bytes by thread id, at the last scrape
-    private long allocatedBytes;
-
-    synchronized void write(TextFormat text) {
+    void write(TextFormat text) {
         text.head("go_info", "Version of the JVM.", "gauge");
         text.sample("go_info", Labels.of("version", "java" + Runtime.version()).text(), 1);
         int threads = ManagementFactory.getThreadMXBean().getThreadCount();
@@ -40,7 +35,7 @@ final class GoRuntimeText {
                 && counting.isThreadAllocatedMemorySupported()) {
             String name = "go_memstats_alloc_bytes_total";
             text.head(name, "Bytes allocated on the heap, including freed ones.", "counter");
-            text.sample(name, "", allocated(counting));
+            text.sample(name, "", (double) counting.getTotalThreadAllocatedBytes());
         }
     }
 
@@ -92,21 +87,6 @@ final class GoRuntimeText {
                 "go_memstats_last_gc_time_seconds",
                 "End of the last garbage collection, in seconds since 1970.",
                 lastMillis / MILLIS_PER_SECOND);
-    }
-
-    /**
-     * Java 17 counts only for live threads, so a thread's allocations between the last scrape and its end are missing.
-     */
-    private double allocated(ThreadMXBean threads) {
-        long[] ids = threads.getAllThreadIds();
-        long[] bytes = threads.getThreadAllocatedBytes(ids);
-        Map<Long, Long> current = new HashMap<>();
-        for (int i = 0; i < ids.length; i++) {
-            allocatedBytes += Math.max(0, bytes[i] - allocatedByThread.getOrDefault(ids[i], 0L));
-            current.put(ids[i], Math.max(0, bytes[i]));
-        }
-        allocatedByThread = current;
-        return (double) allocatedBytes;
     }
 
     private static void gauge(TextFormat text, String name, String help, double value) {
