@@ -76,21 +76,21 @@
     <assemble.phase>none</assemble.phase>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile> <!-- target/*-reports/*-output.txt -->
     <apiguardian.version>1.1.2</apiguardian.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jose4j.version>0.9.7</jose4j.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <h2.version>2.4.240</h2.version>
     <jna.version>5.19.1</jna.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>2.23.1</jackson.version> <!-- Vert.x requires Jackson 2 -->
     <jagged.version>1.0.0</jagged.version>
-    <java-diff-utils.version>4.16</java-diff-utils.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <jimfs.version>1.3.0</jimfs.version>
-    <jline.version>4.6.0</jline.version>
+    <jimfs.version>1.3.2</jimfs.version>
+    <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -98,12 +98,14 @@
     <micrometer.version>1.15.12</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version> <!-- 1.69 lacks the sender for grpc-java -->
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <checker-qual.version>3.55.1</checker-qual.version>
+    <checker-qual.version>4.5.0</checker-qual.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <protobuf.version>3.25.9</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <!-- Code from a later protoc stops on each older runtime, which an application may select. This one's runs on 3.25 and on 4. -->
+    <protoc.version>3.25.9</protoc.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
@@ -140,7 +142,7 @@
     <dependencies>
       <!-- Transitive dependencies for which grpc-java, Vert.x and jetcd request different versions. -->
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
-      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.50.0</version></dependency>
+      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.54.0</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
       <dependency><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId><version>3.1</version></dependency>
 
@@ -149,7 +151,6 @@
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>${vertx.version}</version></dependency>
-      <dependency><groupId>io.vertx</groupId><artifactId>vertx-web</artifactId><version>${vertx.version}</version></dependency>
       <!-- The console. checks/console/package.json names uPlot's version too. -->
       <dependency><groupId>org.webjars.npm</groupId><artifactId>diff</artifactId><version>5.1.0</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>js-yaml</artifactId><version>4.3.1</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
@@ -232,7 +233,7 @@
         <exclusions><exclusion><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>3.9.6</version>
+        <groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>3.10.0</version>
         <exclusions>
           <exclusion><groupId>ch.qos.logback</groupId><artifactId>*</artifactId></exclusion>
           <exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion>
@@ -257,12 +258,13 @@
     </resources>
     <pluginManagement>
       <plugins>
-        <plugin><artifactId>maven-clean-plugin</artifactId><version>3.4.0</version></plugin>
-        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.3</version></plugin>
-        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.3</version></plugin>
+        <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <!-- .mvn/maven.config turns hard links off: a later build rewrites its jars in place, and would change the installed ones. -->
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin>
-          <artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
+          <artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <!-- Failsafe adds to an existing summary, so with a fixed name one failure would fail all later builds. -->
             <summaryFile>${project.build.directory}/failsafe-reports/summary-${session.startTime.time}.xml</summaryFile>
@@ -287,7 +289,7 @@
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin>
           <!-- The copied dependencies are optional, so that no dependent gets them, in this build too. -->
-          <artifactId>maven-shade-plugin</artifactId><version>3.6.1</version>
+          <artifactId>maven-shade-plugin</artifactId><version>3.6.2</version>
           <configuration><createDependencyReducedPom>false</createDependencyReducedPom></configuration>
         </plugin>
         <plugin>
@@ -302,7 +304,7 @@
           </configuration>
         </plugin>
         <plugin>
-          <artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+          <artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <groups>${test.tags}</groups>
             <excludedGroups>${test.excludedTags}</excludedGroups>
@@ -313,7 +315,7 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>org.pitest</groupId><artifactId>pitest-maven</artifactId><version>1.30.0</version>
+          <groupId>org.pitest</groupId><artifactId>pitest-maven</artifactId><version>1.30.2</version>
           <dependencies><dependency><groupId>org.pitest</groupId><artifactId>pitest-junit5-plugin</artifactId><version>1.2.3</version></dependency></dependencies>
           <configuration>
             <skip>${mutation.skip}</skip>
@@ -322,13 +324,13 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version>
+          <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.14</version>
         </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.1</version>
+        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.9.1</version>
         <executions>
           <execution>
             <id>scripts</id><phase>initialize</phase><goals><goal>bsh-property</goal></goals>
@@ -367,7 +369,7 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version>
+        <artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
         <executions>
           <execution>
             <id>tools</id><goals><goal>enforce</goal></goals>
@@ -397,12 +399,12 @@
       </plugin>
       <plugin>
         <!-- An IDE shows the Javadoc from these jars. The build of ./quorated ends before this phase. -->
-        <artifactId>maven-source-plugin</artifactId><version>3.3.1</version>
+        <artifactId>maven-source-plugin</artifactId><version>3.5.0</version>
         <executions><execution><id>sources</id><phase>verify</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
       </plugin>
       <plugin>
         <artifactId>maven-checkstyle-plugin</artifactId><version>3.6.0</version>
-        <dependencies><dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>12.3.1</version></dependency></dependencies>
+        <dependencies><dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>14.6.0</version></dependency></dependencies>
         <configuration>
           <configLocation>${checks}/checkstyle.xml</configLocation>
           <sourceDirectories>${project.build.sourceDirectory}</sourceDirectories>
@@ -467,7 +469,7 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
+        <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.12.0</version>
         <configuration>
           <java>
             <includes><include>src/*/java/**/*.java</include></includes>
@@ -590,7 +592,7 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.15</version>
+            <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.16</version>
             <executions>
               <execution><id>watch</id><goals><goal>prepare-agent</goal></goals></execution>
             </executions>

@@ -52,8 +52,8 @@
   </dependencyManagement>
   <build>
     <plugins>
-      <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.3</version></plugin>
-      <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.3</version></plugin>
+      <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+      <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
     </plugins>
   </build>
 </project>

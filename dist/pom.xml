@@ -85,7 +85,7 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.0</version>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version>
         <executions>
           <execution>
             <id>assemble</id><phase>${assemble.phase}</phase><goals><goal>exec</goal></goals>

@@ -34,9 +34,9 @@
   <build>
     <finalName>application</finalName>
     <plugins>
-      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
+      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
       <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
-      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
+      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version></plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
         <configuration><forceCreation>true</forceCreation></configuration> <!-- or the jar would keep the Boot of the last build -->
@@ -46,7 +46,7 @@
         <executions><execution><goals><goal>repackage</goal></goals></execution></executions>
       </plugin>
       <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
+        <artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version>
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>

@@ -29,9 +29,9 @@
 
   <build>
     <plugins>
-      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
+      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
       <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
-      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version><configuration><failIfNoTests>true</failIfNoTests></configuration></plugin>
+      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version><configuration><failIfNoTests>true</failIfNoTests></configuration></plugin>
       <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
     </plugins>
   </build>

@@ -25,10 +25,10 @@
 
   <build>
     <plugins>
-      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
+      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
       <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
       <!-- Surefire 3.6.1 would hide a missing export, because it adds its own. -->
-      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version><configuration><failIfNoTests>true</failIfNoTests></configuration></plugin>
+      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version><configuration><failIfNoTests>true</failIfNoTests></configuration></plugin>
     </plugins>
   </build>
 </project>
