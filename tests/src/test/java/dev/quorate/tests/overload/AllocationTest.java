@@ -105,7 +105,7 @@ class AllocationTest {
         for (int i = 0; i < bytes.length; i++) {
             long[] ids = Thread.getAllStackTraces().keySet().stream()
                     .filter(thread -> thread.getName().startsWith("quorate-") && !otherThreads.contains(thread))
-                    .mapToLong(Thread::getId)
+                    .mapToLong(Thread::threadId)
                     .toArray();
             long before = Arrays.stream(threads.getThreadAllocatedBytes(ids)).sum();
             Rpc.call(channel, request);
