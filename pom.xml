@@ -81,7 +81,7 @@
     <aws.version>2.61.10</aws.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jose4j.version>0.9.7</jose4j.version>
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <grpc.version>1.86.0</grpc.version>
     <h2.version>2.4.240</h2.version>
     <jna.version>5.19.1</jna.version>
@@ -97,7 +97,7 @@
     <logback.version>1.6.10</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <opentelemetry.version>1.68.0</opentelemetry.version> <!-- 1.69 lacks the sender for grpc-java -->
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
