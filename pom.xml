@@ -83,7 +83,7 @@
     <jose4j.version>0.9.7</jose4j.version>
     <errorprone.version>2.54.0</errorprone.version>
     <grpc.version>1.86.0</grpc.version>
-    <h2.version>2.4.240</h2.version>
+    <h2.version>2.6.260</h2.version>
     <jna.version>5.19.1</jna.version>
     <jackson.version>2.23.1</jackson.version> <!-- Vert.x requires Jackson 2 -->
     <jagged.version>1.0.0</jagged.version>

@@ -33,16 +33,6 @@ public final class H2EngineProvider implements StorageEngineProvider {
     static final String SCHEMES = AtomicFilePath.SCHEME + ":" + SteadyFilePath.SCHEME + ":";
 
     static {
-        // If assertions are enabled, H2 2.4.240 fails an assertion of its own when a file is compacted: it mistakes a
-        // free range
-        // for the end of the file if the range crosses a boundary. Without the assertion the chunk moves into that
-        // range, which is
-        // free, and no data is lost.
-        ClassLoader loader = MVStore.class.getClassLoader();
-        if (loader != null) {
-            loader.setClassAssertionStatus("org.h2.mvstore.FreeSpaceBitSet", false);
-            loader.setClassAssertionStatus("org.h2.mvstore.RandomAccessStore", false);
-        }
         FilePath.register(new SteadyFilePath());
         FilePath.register(new AtomicFilePath());
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * MVStore's file, corrected for the wrap of its chunk IDs. Each commit takes an ID of 26 bits. After the wrap, IDs are
- * used again, and those of live chunks must be skipped. H2 2.4.240 loses data in that state when it opens the file.
+ * used again, and those of live chunks must be skipped. H2 2.6.260 loses data in that state when it opens the file.
  */
 abstract class WrapSafeFile extends SingleFileStore {
     private static final VarHandle COUNTER = counter();

@@ -9,7 +9,7 @@
  * atomically, in blocks with checksums, so that corruption is detected. An interrupt of a calling thread does not close
  * the file.
  *
- * <p>Source: the contract of {@link dev.quorate.api.storage.StorageEngine}; H2 2.4.240, {@code org.h2.mvstore}.
+ * <p>Source: the contract of {@link dev.quorate.api.storage.StorageEngine}; H2 2.6.260, {@code org.h2.mvstore}.
  */
 @NullMarked
 package dev.quorate.storage.h2;
