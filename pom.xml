@@ -106,7 +106,7 @@
     <protobuf.version>4.37.1</protobuf.version>
     <!-- Code from a later protoc stops on each older runtime, which an application may select. This one's runs on 3.25 and on 4. -->
     <protoc.version>3.25.9</protoc.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.13.2</rocksdb.version> <!-- 11.14.0 frees no space when a view closes after a defragmentation -->
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <spring-boot.version>3.5.16</spring-boot.version>
