@@ -182,7 +182,7 @@ public final class AuthState {
             throw EtcdError.PERMISSION_DENIED.exception();
         }
         if (!hasRole(user, ROOT)) {
-            Access access = accessByUser.computeIfAbsent(name, unused -> accessOf(user));
+            Access access = accessByUser.computeIfAbsent(name, _ -> accessOf(user));
             if (!(write ? access.writable() : access.readable()).contain(range)) {
                 throw EtcdError.PERMISSION_DENIED.exception();
             }

@@ -37,7 +37,7 @@ final class Candidacy {
     static Candidacy win(Client client, Console console, Bytes name, Bytes value, long ttlSeconds) {
         Claims claims = new Claims(client.scheduler(), ttlSeconds);
         console.resources().add(() -> {
-            var unused = claims.close();
+            var _ = claims.close();
             claims.abandon();
         });
         Candidacy candidacy = new Candidacy(claims.enqueue(client.services(), name, value), ttlSeconds);
@@ -67,7 +67,7 @@ final class Candidacy {
 
     /** Registers an action for the loss of the claim. It may run on any thread. */
     void onLoss(Runnable action) {
-        var unused = claim.lost().thenRun(action);
+        var _ = claim.lost().thenRun(action);
     }
 
     /** Prints the key, and keeps it until a signal. Fails with a text if the claim is lost before. */

@@ -104,7 +104,7 @@ public final class DatabaseMonitor {
             dueNanos = clock.monotonicNanos();
         } else if (clock.monotonicNanos() - dueNanos >= 0) {
             dueNanos = clock.monotonicNanos() + PROBE_NANOS;
-            var unused = log.inspect().whenComplete((result, failure) -> condition = result);
+            var _ = log.inspect().whenComplete((result, failure) -> condition = result);
         }
         List<Problem> found = new ArrayList<>();
         if (started && now.up() && lagSeconds() > LAG_SECONDS_MAX) {

@@ -517,7 +517,7 @@ public final class Member {
         Command<?> command =
                 new Command.ClusterMemberAttrSet(settings.memberId(), settings.name(), publication.clientUrls());
         CompletableFuture<Object> outcome = publication.bySnapshot().thenApply(found -> true);
-        var unused = propose(command, outcome).exceptionally(outcome::completeExceptionally);
+        var _ = propose(command, outcome).exceptionally(outcome::completeExceptionally);
         repeatIfLost(command, outcome);
         return outcome.handle((done, failure) -> {
                     if (failure == null || isStopped()) {
@@ -558,7 +558,7 @@ public final class Member {
         set().delays.afterMillis(settings.electionMillis() / 2).thenRun(() -> {
             boolean alone = state.membership().members().size() == 1; // may change while the log is replayed
             if (hadLeader && !alone && leaders.leaderId() != 0 && !outcome.isDone()) {
-                var unused = propose(command, outcome);
+                var _ = propose(command, outcome);
             }
             repeatIfLost(command, outcome);
         });

@@ -35,7 +35,7 @@ final class MemberMetrics {
 
     void register(Metrics metrics) {
         // Only an engine that commits small batches, as etcd does, adds samples.
-        var unused = metrics.histogram(
+        var _ = metrics.histogram(
                 "etcd_disk_backend_commit_duration_seconds",
                 "The latency distributions of commit called by backend.",
                 Metrics.exponentialBuckets(0.001, 2, 14));

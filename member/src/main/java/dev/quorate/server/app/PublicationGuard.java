@@ -54,7 +54,7 @@ final class PublicationGuard {
     private synchronized void leaderElected() {
         CompletableFuture<Void> awaited = nextLeader;
         nextLeader = new CompletableFuture<>();
-        var unused = delays.afterMillis(0).thenAccept(awaited::complete); // not on the thread of Raft
+        var _ = delays.afterMillis(0).thenAccept(awaited::complete); // not on the thread of Raft
     }
 
     /**

@@ -103,7 +103,7 @@ public final class IndexSaver {
             index.deleteIfInvalid();
             AtomicReference<SavedIndex.Copy> copy = new AtomicReference<>();
             if ((closed || index.isAffordable()) && index.isDue(quiet)) {
-                applier.runExclusively(unused -> copy.set(index.copy()));
+                applier.runExclusively(_ -> copy.set(index.copy()));
             }
             SavedIndex.Copy taken = copy.get();
             if (taken != null) {

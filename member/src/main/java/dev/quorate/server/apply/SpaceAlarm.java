@@ -179,7 +179,7 @@ public final class SpaceAlarm {
         excessBytes.addAndGet(costBytes);
         CompletableFuture<Boolean> raised = raiseAsLeader(costBytes);
         if (raised == null) {
-            var unused = check(0);
+            var _ = check(0);
         }
         return raised;
     }
@@ -242,7 +242,7 @@ public final class SpaceAlarm {
 
     /** Each step begins with a read index, since the member may have fallen behind during the last one. */
     private void run(Check check, long delayMillis) {
-        var unused = delays.afterMillis(delayMillis)
+        var _ = delays.afterMillis(delayMillis)
                 .thenCompose(later -> replication.reads().confirmHoweverLate())
                 .thenCompose(current -> replication.reads().readOnPool(() -> step(check)))
                 .thenCompose(step -> step)

@@ -55,7 +55,7 @@ public final class WriteOrder {
         synchronized (this) {
             backlogs.computeIfAbsent(caller, none -> new Backlog()).turns.add(turn);
         }
-        var unused = result.whenComplete((response, failure) -> turn.end(null));
+        var _ = result.whenComplete((response, failure) -> turn.end(null));
         drain(caller);
         return result;
     }

@@ -45,8 +45,8 @@ public final class FairQueue<T> {
      * @return the item that was dropped because the queue is full, possibly the new one; otherwise null
      */
     public @Nullable T add(String address, Bytes lane, T item) {
-        Address<T> source = addresses.computeIfAbsent(address, unused -> new Address<>());
-        source.lanes.computeIfAbsent(lane, unused -> new ArrayDeque<>()).add(item);
+        Address<T> source = addresses.computeIfAbsent(address, _ -> new Address<>());
+        source.lanes.computeIfAbsent(lane, _ -> new ArrayDeque<>()).add(item);
         source.size++;
         size++;
         return size > sizeMax ? dropNewest() : null;

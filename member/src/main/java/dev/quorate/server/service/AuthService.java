@@ -131,7 +131,7 @@ public final class AuthService implements Auth {
     public CompletableFuture<AuthenticateResponse> authenticate(String name, String password) {
         Bytes user = Bytes.utf8(name);
         CompletableFuture<AuthenticateResponse> login = logins.logIn(access, user, Bytes.utf8(password), header);
-        var unused = login.whenComplete((response, failure) -> access.countLogin(user, failure));
+        var _ = login.whenComplete((response, failure) -> access.countLogin(user, failure));
         return login;
     }
 

@@ -46,19 +46,19 @@ final class CurrentWatchStream implements WatchStream {
         Runnable create = () -> stream.create(request);
         Supplier<CompletableFuture<Boolean>> loaded =
                 () -> access.isSetBack() ? access.afterLogin(() -> NOW).exceptionally(stuck -> false) : NOW;
-        var unused = request.startRevision() == 0
+        var _ = request.startRevision() == 0
                 ? access.inOrder(turn -> enqueue(copy.whenCurrent(loaded), bytes, create))
                 : enqueue(loaded.get(), bytes, create);
     }
 
     @Override
     public void cancel(long watchId) {
-        var unused = enqueue(NOW, 0, () -> stream.cancel(watchId));
+        var _ = enqueue(NOW, 0, () -> stream.cancel(watchId));
     }
 
     @Override
     public void requestProgress() {
-        var unused = enqueue(NOW, 0, stream::requestProgress);
+        var _ = enqueue(NOW, 0, stream::requestProgress);
     }
 
     /** Runs a request after the earlier ones, and never under the lock, since it calls the callbacks of all streams. */

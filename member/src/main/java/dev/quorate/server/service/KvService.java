@@ -374,7 +374,7 @@ public final class KvService implements Kv {
                     CompletableFuture<?> removal = failure == null || isCompacted(failure)
                             ? compactor.whenDone().thenCompose(removed -> flush())
                             : CompletableFuture.completedFuture(null);
-                    return removal.thenCompose(unused -> failure == null
+                    return removal.thenCompose(_ -> failure == null
                             ? CompletableFuture.completedFuture(withCurrentHeader(done))
                             : CompletableFuture.<CompactionResponse>failedFuture(EtcdException.causeOf(failure)));
                 })
@@ -426,7 +426,7 @@ public final class KvService implements Kv {
                 if (result == null) {
                     alarms.pendingBytes.addAndGet(-tracked);
                 } else if (tracked > 0) {
-                    var unused = result.whenComplete((response, failure) -> alarms.pendingBytes.addAndGet(-tracked));
+                    var _ = result.whenComplete((response, failure) -> alarms.pendingBytes.addAndGet(-tracked));
                 }
             }
         }

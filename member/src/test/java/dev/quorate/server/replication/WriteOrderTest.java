@@ -41,7 +41,7 @@ class WriteOrderTest {
             if (!fails) {
                 expected.add(command);
             }
-            var unused = order.submit("caller", turn -> {
+            var _ = order.submit("caller", turn -> {
                 CompletableFuture<Boolean> result = new CompletableFuture<>();
                 Runnable end = fails ? () -> result.complete(false) : () -> turn.propose(command, reason -> {});
                 if (waits) {

@@ -129,7 +129,7 @@ public final class LiveCopy {
     /** Ends the copy after a last comparison. Thread-safe. */
     public void stop() {
         stop.countDown();
-        var unused = queue.offer(WAKE_UP); // if the queue is full, the copy is not waiting
+        var _ = queue.offer(WAKE_UP); // if the queue is full, the copy is not waiting
     }
 
     /**

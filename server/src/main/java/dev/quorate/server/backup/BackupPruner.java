@@ -247,7 +247,7 @@ final class BackupPruner {
             String topic = verdict + " " + (byTimeline ? backup.timelineId() : backup.name());
             topics.add(topic);
             if (verdict.action != Action.DELETE && !reported.contains(topic)) {
-                news.computeIfAbsent(verdict, unused -> new ArrayList<>()).add(backup);
+                news.computeIfAbsent(verdict, _ -> new ArrayList<>()).add(backup);
             }
         });
         reported = topics;

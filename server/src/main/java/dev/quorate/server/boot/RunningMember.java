@@ -79,7 +79,7 @@ public final class RunningMember implements AutoCloseable {
         ClassLoader context = thread.getContextClassLoader();
         thread.setContextClassLoader(ClassLoader.getSystemClassLoader());
         try {
-            var unused = new CompletableFuture<Boolean>().completeOnTimeout(true, 0, TimeUnit.NANOSECONDS);
+            var _ = new CompletableFuture<Boolean>().completeOnTimeout(true, 0, TimeUnit.NANOSECONDS);
         } finally {
             thread.setContextClassLoader(context);
         }
@@ -316,7 +316,7 @@ public final class RunningMember implements AutoCloseable {
     /** Lets TTLs pass although this member restarts with its application, and returns this member. */
     @API(status = API.Status.INTERNAL)
     public RunningMember saveLeasesByDefault() {
-        var unused = lifecycle
+        var _ = lifecycle
                 .ready()
                 .thenRun(() -> Objects.requireNonNull(lifecycle.member()).saveLeasesByDefault());
         return this;

@@ -154,7 +154,7 @@ final class SharedStartup implements LogStartup {
                     obstacles = List.of(obstacleOf(e));
                     host.threads().timer().execute(host.problems()::poll); // logs it even if the wait is short
                     CountDownLatch due = new CountDownLatch(1);
-                    var unused = host.threads().timer().schedule(due::countDown, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                    var _ = host.threads().timer().schedule(due::countDown, RETRY_MILLIS, TimeUnit.MILLISECONDS);
                     due.await();
                 }
             }

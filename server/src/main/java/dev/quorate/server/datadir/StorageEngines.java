@@ -72,7 +72,7 @@ public final class StorageEngines {
             try (InputStream in = file.openStream()) {
                 for (String type : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("#.*|\\s", -1)) {
                     if (!type.isEmpty()) {
-                        var unused = loader.loadClass(type)
+                        var _ = loader.loadClass(type)
                                 .asSubclass(StorageEngineProvider.class)
                                 .getConstructor()
                                 .newInstance();

@@ -258,7 +258,7 @@ final class SpaceMonitor {
 
     /** Passes the outcome of a call to a step on the thread. */
     <T> void whenDone(CompletionStage<T> call, BiConsumer<T, @Nullable Throwable> step) {
-        var unused = call.whenComplete((result, failure) -> {
+        var _ = call.whenComplete((result, failure) -> {
             try {
                 thread.execute(() -> step.accept(result, failure));
             } catch (Error e) { // the future would swallow it, and the work would count as running for ever

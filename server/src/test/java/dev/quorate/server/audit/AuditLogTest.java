@@ -103,7 +103,7 @@ class AuditLogTest {
         audit.change(
                 Subject.ofNames(AuthMethods.USER_ADD, "bob"),
                 CompletableFuture.failedFuture(new IllegalStateException("password is secret")),
-                unused -> ResponseHeader.ofRevision(0));
+                _ -> ResponseHeader.ofRevision(0));
         assertThat(lines().get(0))
                 .contains("\"names\":[\"bob\"],\"outcome\":\"failed\",\"error\":\"IllegalStateException\"");
     }

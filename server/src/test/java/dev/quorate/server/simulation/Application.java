@@ -160,7 +160,7 @@ final class Application {
 
     /** Passes an outcome to a task of the process, like the executor of the library. */
     <T> void when(CompletionStage<T> stage, BiConsumer<T, @Nullable Throwable> then) {
-        var unused = stage.whenComplete((value, failure) -> process.after(0, () -> then.accept(value, failure)));
+        var _ = stage.whenComplete((value, failure) -> process.after(0, () -> then.accept(value, failure)));
     }
 
     /** Checks a rule, unless the process has ended: its member may call back while it stops. */

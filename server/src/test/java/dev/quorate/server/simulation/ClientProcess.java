@@ -52,7 +52,7 @@ final class ClientProcess implements Scheduler {
     }
 
     void after(int millis, Runnable work) {
-        var unused = schedule(work, millis * 1_000_000L);
+        var _ = schedule(work, millis * 1_000_000L);
     }
 
     /** Runs the first task, if it is due. Returns whether it was. */

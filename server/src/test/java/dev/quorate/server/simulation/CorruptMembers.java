@@ -189,7 +189,7 @@ final class CorruptMembers implements AutoCloseable {
         }
         if (detector == Detector.COMPACTION && world.dice(3) > 0) { // its hashes omit the wrong row, and are equal
             world.revisions().compacts(2);
-            var unused = awaitLeader().services().kv().compact(new CompactionRequest(2, false));
+            var _ = awaitLeader().services().kv().compact(new CompactionRequest(2, false));
             operator.pass(ROUND_MILLIS);
         }
         if (world.dice(4) == 0) {
@@ -235,7 +235,7 @@ final class CorruptMembers implements AutoCloseable {
         }
         operator.pass(100);
         if (detector == Detector.WRITES) {
-            var unused = leader.services().kv().put(new PutRequest(WrongValue.KEY, Bytes.EMPTY, 0, false, true, false));
+            var _ = leader.services().kv().put(new PutRequest(WrongValue.KEY, Bytes.EMPTY, 0, false, true, false));
         } else if (detector == Detector.COMPACTION) {
             world.kv().compact(leader, 3);
         }
@@ -473,7 +473,7 @@ final class CorruptMembers implements AutoCloseable {
     }
 
     private void moveLeader(ServerProcess target) {
-        var unused = awaitLeader().services().maintenance().moveLeader(target.memberId());
+        var _ = awaitLeader().services().maintenance().moveLeader(target.memberId());
         operator.pass(500);
     }
 

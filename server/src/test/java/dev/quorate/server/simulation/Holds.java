@@ -110,7 +110,7 @@ final class Holds {
             KeyValue key = keys.get(world.dice(keys.size()));
             evicted.add(key.lease());
             tally.count(RecipeEvent.EVICTION);
-            var unused = world.dice(2) == 0
+            var _ = world.dice(2) == 0
                     ? member.services().leases().revoke(key.lease())
                     : member.services().kv().deleteRange(DeleteRangeRequest.of(KeyRange.single(key.key())));
         }
@@ -128,7 +128,7 @@ final class Holds {
             long id = app.spareLeases.get(app.spareLeases.size() - 1);
             evicted.add(id);
             tally.count(RecipeEvent.SPARE_LEASE_REVOKED);
-            var unused = app.services.leases().revoke(id);
+            var _ = app.services.leases().revoke(id);
         }
     }
 

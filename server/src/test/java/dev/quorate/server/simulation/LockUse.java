@@ -37,7 +37,7 @@ final class LockUse implements Use {
         Bytes value = holds.newValue();
         Claim next = app.claims.enqueue(app.services, Bytes.utf8(name), value);
         var unusedToo = next.revoked().thenRun(() -> holds.released(value));
-        var unused = next.acquired().thenRun(() -> holds.acquired(app, name, next));
+        var _ = next.acquired().thenRun(() -> holds.acquired(app, name, next));
         app.when(next.acquired(), (key, failure) -> {
             if (closed) {
                 return;

@@ -78,7 +78,7 @@ final class ManualOperator {
 
     void repeat(Function<ServerProcess, CompletableFuture<?>> request, Predicate<ServerProcess> isDone) {
         await("the operator's request succeeds", () -> {
-            var unused = request.apply(world.anyOther(null));
+            var _ = request.apply(world.anyOther(null));
             pass(1_000);
             return world.others(null).stream().allMatch(isDone);
         });

@@ -134,7 +134,7 @@ final class SharedClients {
     void ask(SharedInstance instance) {
         switch (world.dice(18)) {
             case 0, 1, 2 -> {
-                var unused = put(instance, world.leases.someId());
+                var _ = put(instance, world.leases.someId());
             }
             case 3, 4 -> swap(instance);
             case 5, 6, 7 -> read(instance, false, state -> {});

@@ -320,7 +320,7 @@ final class SharedEpisodes extends SharedScript {
         if (world.dice(3) == 0) {
             database.upgrade();
         } else if (world.dice(3) == 0 && !world.serving().isEmpty()) {
-            var unused = world.clients.discardHistory(world.oneOf(world.serving()));
+            var _ = world.clients.discardHistory(world.oneOf(world.serving()));
         }
     }
 

@@ -139,8 +139,7 @@ final class SharedInstance {
         var unusedTicks =
                 timer.scheduleWithFixedDelay(() -> space.tick(clock.monotonicNanos()), 0, 250, TimeUnit.MILLISECONDS);
         log.start();
-        var unused =
-                log.ready().thenComposeAsync(joined -> member.publish(), pool).thenRun(() -> published = true);
+        var _ = log.ready().thenComposeAsync(joined -> member.publish(), pool).thenRun(() -> published = true);
     }
 
     private static final class PlainPasswords implements PasswordHasher {
@@ -331,7 +330,7 @@ final class SharedInstance {
 
     /** Passes a response on, unless the process has ended. */
     <T> void ask(CompletableFuture<T> request, Consumer<T> then) {
-        var unused = request.whenComplete((response, failure) -> {
+        var _ = request.whenComplete((response, failure) -> {
             if (failure != null) {
                 world.require(
                         EtcdException.causeOf(failure) instanceof EtcdException,
@@ -374,7 +373,7 @@ final class SharedInstance {
     void stop() {
         world.tally.count(SharedEvent.CLEAN_STOP);
         stopping = true;
-        var unused = member.drain().thenCompose(drained -> log.leave()).thenRun(this::kill);
+        var _ = member.drain().thenCompose(drained -> log.leave()).thenRun(this::kill);
         world.after(3 * SECOND, this::kill);
     }
 

@@ -266,7 +266,7 @@ final class SimulatedChannel implements Channel {
         @Override
         public void send(Bytes request) {
             unsent.add(request);
-            var unused = connection.established.thenRun(this::transmit);
+            var _ = connection.established.thenRun(this::transmit);
         }
 
         private void transmit() {
@@ -289,7 +289,7 @@ final class SimulatedChannel implements Channel {
                 tally.count(RecipeEvent.COMBINED_CALL_LATE);
                 ServerProcess server = Objects.requireNonNull(connection.server);
                 connection.late.add(new Packet(world.nanos() + world.dice(400) * MILLI, () -> {
-                    var unused = HoldCalls.servedBy(server.services())
+                    var _ = HoldCalls.servedBy(server.services())
                             .release(LeaseMethods.RELEASE.request().decode(request));
                 }));
             } else {
@@ -312,8 +312,7 @@ final class SimulatedChannel implements Channel {
                 lateWritesLeft--;
                 ServerProcess server = Objects.requireNonNull(connection.server);
                 connection.late.add(new Packet(world.nanos() + world.dice(LATE_MILLIS_MAX) * MILLI, () -> {
-                    var unused =
-                            server.services().kv().txn(KvMethods.TXN.request().decode(request));
+                    var _ = server.services().kv().txn(KvMethods.TXN.request().decode(request));
                 }));
                 onEnd(EtcdError.TIMEOUT.exception(), false);
                 return;

@@ -272,7 +272,7 @@ final class SpaceMember {
             if (handler == null) {
                 lost.run();
             } else {
-                var unused = handler.answer(request).thenAccept(answer::complete);
+                var _ = handler.answer(request).thenAccept(answer::complete);
                 var timeout = timer.schedule(lost, 1, TimeUnit.SECONDS);
                 var ignored = answer.thenRun(() -> timeout.cancel(false));
             }

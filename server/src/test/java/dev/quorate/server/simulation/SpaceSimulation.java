@@ -179,7 +179,7 @@ final class SpaceSimulation implements Clock {
 
     private void deleteAll() {
         KeyRange all = new KeyRange(KeyRange.FROM_KEY, KeyRange.FROM_KEY);
-        var unused = leader.member().services().kv().deleteRange(new DeleteRangeRequest(all, false));
+        var _ = leader.member().services().kv().deleteRange(new DeleteRangeRequest(all, false));
         writeNanos = nanos;
     }
 

@@ -42,7 +42,7 @@ class WithheldSnapshotsTest {
 
     @BeforeEach
     void writeTheValue() {
-        var unused = leader.services().kv().put(PutRequest.of(WrongValue.KEY, WrongValue.RIGHT));
+        var _ = leader.services().kv().put(PutRequest.of(WrongValue.KEY, WrongValue.RIGHT));
         operator.write(LOG_ENTRIES);
     }
 
@@ -110,7 +110,7 @@ class WithheldSnapshotsTest {
         outvoteTheFollower();
         world.wrongWrite().lift(leader.memberId(), follower.id());
         operator.await("the chosen member leads", () -> {
-            var unused = leader.services().maintenance().moveLeader(follower.id());
+            var _ = leader.services().maintenance().moveLeader(follower.id());
             operator.pass(1_000);
             return running(follower).status().isLeader()
                     && running(follower).member().quarantine().maySend();

@@ -37,7 +37,7 @@ final class WrongWrite {
     void plant(ServerProcess through, long wrongMember) {
         if (index == 0) {
             victim = wrongMember;
-            var unused = through.services().auth().roleAdd(RIGHT);
+            var _ = through.services().auth().roleAdd(RIGHT);
         }
     }
 

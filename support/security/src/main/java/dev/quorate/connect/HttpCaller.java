@@ -120,7 +120,7 @@ public final class HttpCaller implements AutoCloseable {
     public CompletableFuture<Response> fetch(Request request, Duration limit) {
         CompletableFuture<Response> result = new CompletableFuture<>();
         Consumer<Socket> closeOnFailure = socket -> {
-            var unused = result.whenComplete((response, failure) -> {
+            var _ = result.whenComplete((response, failure) -> {
                 if (failure != null) {
                     close(socket);
                 }

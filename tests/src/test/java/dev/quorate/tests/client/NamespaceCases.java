@@ -132,7 +132,7 @@ abstract class NamespaceCases extends QuorateCases {
         Quorate other = another(builder -> builder.executor(task -> new Thread(task, "chosen").start()))
                 .namespace(key("in/"));
         CompletableFuture<String> thread = new CompletableFuture<>();
-        var unused = other.services().locks().lock(utf8("lock"), lease()).thenRun(() -> {
+        var _ = other.services().locks().lock(utf8("lock"), lease()).thenRun(() -> {
             other.put("a", "from the callback");
             thread.complete(Thread.currentThread().getName());
         });

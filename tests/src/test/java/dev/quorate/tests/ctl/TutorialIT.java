@@ -81,7 +81,7 @@ class TutorialIT {
     private static List<Step> steps() throws IOException {
         Map<String, String> ports = new HashMap<>();
         String page = PORT.matcher(Files.readString(Path.of("../docs/tutorial.md")))
-                .replaceAll(port -> ports.computeIfAbsent(port.group(), unused -> String.valueOf(Ports.next())));
+                .replaceAll(port -> ports.computeIfAbsent(port.group(), _ -> String.valueOf(Ports.next())));
         List<Step> steps = STEP.matcher(page)
                 .results()
                 .map(found -> new Step(found.group(1), Objects.requireNonNullElse(found.group(2), "")))

@@ -294,7 +294,7 @@ class PostgresOperationsIT {
         var empty = ProtoUtils.marshaller(WatchRequest.getDefaultInstance());
         ManagedChannel channel = Rpc.channel(server.endpoint());
         try {
-            var unused = ClientCalls.blockingUnaryCall(
+            var _ = ClientCalls.blockingUnaryCall(
                     ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers)),
                     MethodDescriptor.newBuilder(empty, empty)
                             .setType(MethodDescriptor.MethodType.UNARY)

@@ -153,7 +153,7 @@ final class LoginMeasurement {
     }
 
     private void add(String name, double value) {
-        figures.computeIfAbsent(name, unused -> new ArrayList<>()).add(value);
+        figures.computeIfAbsent(name, _ -> new ArrayList<>()).add(value);
         System.out.printf("%-45s %10.1f%n", name, value);
     }
 }

@@ -86,7 +86,7 @@ public final class CopyRun {
 
     /** Sends the signal, and returns the exit code. */
     public int stop() {
-        var unused = signal.thenAccept(Runnable::run);
+        var _ = signal.thenAccept(Runnable::run);
         Conditions.await("the end of the command", this::hasEnded);
         return exitCode.join();
     }

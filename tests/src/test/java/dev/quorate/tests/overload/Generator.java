@@ -63,7 +63,7 @@ final class Generator implements AutoCloseable {
     void start() {
         if (!started) {
             started = true;
-            var unused = loop.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = loop.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -143,7 +143,7 @@ final class Generator implements AutoCloseable {
         // The shutdown of an event loop can miss its channels.
         loop.submit(() -> {
                     closed = true;
-                    var unused = channels.close();
+                    var _ = channels.close();
                 })
                 .syncUninterruptibly();
         channels.newCloseFuture().awaitUninterruptibly();

@@ -118,7 +118,7 @@ final class GoodClient implements AutoCloseable {
                         fault("the lease has expired");
                     }
                 }));
-        var unused = threads.scheduleWithFixedDelay(() -> requests.onNext(renewal), 1, 1, TimeUnit.SECONDS);
+        var _ = threads.scheduleWithFixedDelay(() -> requests.onNext(renewal), 1, 1, TimeUnit.SECONDS);
     }
 
     private void put() {
@@ -178,8 +178,7 @@ final class GoodClient implements AutoCloseable {
 
     private void every(int millis, String name, boolean needsDisk, Probe probe) {
         probes.add(name);
-        var unused =
-                threads.scheduleWithFixedDelay(() -> measure(name, needsDisk, probe), 0, millis, TimeUnit.MILLISECONDS);
+        var _ = threads.scheduleWithFixedDelay(() -> measure(name, needsDisk, probe), 0, millis, TimeUnit.MILLISECONDS);
     }
 
     private void measure(String name, boolean needsDisk, Probe probe) {

@@ -100,7 +100,7 @@ final class HttpRelay implements HttpSide {
 
     @Override
     public void startEarly() {
-        var unused = start(); // a failure is logged, and the first connection tries again
+        var _ = start(); // a failure is logged, and the first connection tries again
     }
 
     /** Starts the endpoint unless it is running. After a failure, the next connection tries again. */

@@ -289,7 +289,7 @@ final class InboundCalls extends Http2FrameListenerDecorator implements InboundC
     public void pass(InboundCall call, Http2Stream stream, ByteBuf data, boolean endOfStream) throws Http2Exception {
         DirectMethods.Head head = call.head;
         if (head == null) {
-            int unused = super.onDataRead(context, stream.id(), data, 0, endOfStream);
+            var _ = super.onDataRead(context, stream.id(), data, 0, endOfStream);
             return;
         }
         // gRPC does not know the stream. It only notes that the client is alive, and postpones its next ping.

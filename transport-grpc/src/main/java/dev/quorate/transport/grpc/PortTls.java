@@ -59,7 +59,7 @@ record PortTls(Supplier<SslContext> contexts, Executor handshakes, boolean plain
     static PortTls of(Tls tls, Executor handshakes, boolean plaintextAllowed) throws IOException {
         Supplier<SslContext> contexts = OpenSsl.isAvailable() ? boringSsl(tls) : jdk(tls);
         try {
-            SslContext unused = contexts.get(); // also loads classes, which would delay the first connection
+            var _ = contexts.get(); // also loads classes, which would delay the first connection
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

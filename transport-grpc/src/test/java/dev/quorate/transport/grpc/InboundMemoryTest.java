@@ -120,7 +120,7 @@ class InboundMemoryTest {
     void countsCompressedRequestsWithTheirFullSize() throws Exception {
         CallOptions gzip = CallOptions.DEFAULT.withCompression("gzip");
         for (int i = 0; i < 3; i++) {
-            Future<byte[]> unused = put(LARGE, gzip);
+            var _ = put(LARGE, gzip);
         }
         await(() -> puts.get() == 3);
 
@@ -276,7 +276,7 @@ class InboundMemoryTest {
         Socket second = connect();
         try {
             send(second, Http2FrameTypes.HEADERS, 0, 1, new byte[1000]);
-            byte[] unused = second.getInputStream().readAllBytes();
+            var _ = second.getInputStream().readAllBytes();
         } finally {
             requests.release(requests.limitBytes());
         }

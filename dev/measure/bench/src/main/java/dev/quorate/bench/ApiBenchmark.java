@@ -53,7 +53,7 @@ public class ApiBenchmark {
             put = key -> store.put(key, VALUE);
             close = store::close;
         }
-        var unused = put.apply(READ_KEY);
+        var _ = put.apply(READ_KEY);
     }
 
     private static ByteSequence bytes(String text) {

@@ -133,7 +133,7 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
             boolean stamped = new Format((int) requireFormat(new Fields(data).number())).hasStamps();
             int end = Math.max(0, data.length() - (stamped ? Long.BYTES : 0));
             Fields in = new Fields(data.slice(0, end));
-            var unused = in.number();
+            var _ = in.number();
             Batch batch = new Batch(
                     in.number(),
                     in.number(),
@@ -152,11 +152,11 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
 
     private static Item item(Type type, long term, Bytes data) {
         if (type == Type.HELLO) { // the fold must not fail in the middle of a row
-            var unused = Hello.decode(data);
+            var _ = Hello.decode(data);
         } else if (type == Type.DROP) {
-            var unused = new Fields(data).number();
+            var _ = new Fields(data).number();
         } else if (type == Type.WATCHES) {
-            var unused = new Item(type, term, data).prefixes();
+            var _ = new Item(type, term, data).prefixes();
         }
         return new Item(type, term, data);
     }

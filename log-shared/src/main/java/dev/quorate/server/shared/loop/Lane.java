@@ -78,7 +78,7 @@ public final class Lane {
         busy = true;
         obsolete = false;
         sinceNanos = failure == null ? loop.now() : sinceNanos;
-        var unused = call.whenComplete((result, thrown) -> {
+        var _ = call.whenComplete((result, thrown) -> {
             try {
                 loop.resume(result instanceof Tail && unusable == null, () -> end(result, thrown, then, unusable));
             } catch (Error e) { // the future would swallow it, and the lane would stay busy

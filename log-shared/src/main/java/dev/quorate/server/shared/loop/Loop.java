@@ -42,7 +42,7 @@ public final class Loop {
 
     public void submit(long delayNanos, Runnable step) {
         try {
-            var unused = executor.schedule(() -> run(step), delayNanos, TimeUnit.NANOSECONDS);
+            var _ = executor.schedule(() -> run(step), delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             // The member has stopped.
         }

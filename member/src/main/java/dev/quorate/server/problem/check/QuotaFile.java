@@ -87,7 +87,7 @@ public final class QuotaFile {
                 }
             }
         };
-        var unused = environment.timer().scheduleWithFixedDelay(submit, 1, 1, TimeUnit.SECONDS);
+        var _ = environment.timer().scheduleWithFixedDelay(submit, 1, 1, TimeUnit.SECONDS);
     }
 
     void reload(PrefixQuotas quotas, Metrics metrics) {

@@ -99,7 +99,7 @@ final class LeaseCheckpoints {
 
     void tick() {
         if (ticking.compareAndSet(false, true)) {
-            var unused = update().whenComplete((done, failure) -> ticking.set(false));
+            var _ = update().whenComplete((done, failure) -> ticking.set(false));
         }
     }
 

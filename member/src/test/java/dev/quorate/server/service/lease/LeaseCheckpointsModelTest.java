@@ -142,7 +142,7 @@ class LeaseCheckpointsModelTest implements LeaseCheckpoints.Cluster, Clock {
                     .isNotEqualTo(Renewal.Outcome.CHECKPOINTED);
             return;
         }
-        var unused = leader.renew(id).thenAccept(renewal -> {
+        var _ = leader.renew(id).thenAccept(renewal -> {
             if (renewal.outcome() == Renewal.Outcome.RENEWED) {
                 renewals++;
                 promised.merge(id, sent + TTL * SECOND, Math::max);
@@ -176,7 +176,7 @@ class LeaseCheckpointsModelTest implements LeaseCheckpoints.Cluster, Clock {
         } else if (dice < 43 && !log.isEmpty()) {
             log.element().applied.completeExceptionally(EtcdError.TIMEOUT.exception());
         } else if (dice < 47 && leaderKind != Kind.EARLIER) {
-            var unused = leader.saveAll();
+            var _ = leader.saveAll();
         } else if (dice < 52) {
             elect(members.get(random.nextInt(members.size())));
         } else if (dice < 54) {
@@ -209,7 +209,7 @@ class LeaseCheckpointsModelTest implements LeaseCheckpoints.Cluster, Clock {
         while (nanos < 1.5 * TTL * SECOND) {
             pass(lifeSeconds);
             if (lifeSeconds < 300) {
-                var unused = leader.saveAll();
+                var _ = leader.saveAll();
             }
             settle();
             elect(Kind.EMBEDDED);
@@ -242,7 +242,7 @@ class LeaseCheckpointsModelTest implements LeaseCheckpoints.Cluster, Clock {
         assertThat(lessor.hasCheckpoints()).isEqualTo(kept);
 
         pass(400);
-        var unused = leader.saveAll();
+        var _ = leader.saveAll();
         settle();
         assertThat(saves > 0).isEqualTo(kept);
     }

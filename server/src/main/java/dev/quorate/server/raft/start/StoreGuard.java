@@ -183,7 +183,7 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
             return admission;
         }
         waits.describeBy(this::awaited);
-        var unused = admission.thenRun(this::admit);
+        var _ = admission.thenRun(this::admit);
         return cleared;
     }
 
@@ -243,7 +243,7 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
                         failure -> isRejection(failure) ? askForMembers(url) : CompletableFuture.failedFuture(failure),
                         task -> later(0, task)); // a call must not begin on the thread of another one
         // A transport may grant the timeout to the connection and to each call.
-        var unused = (settings.embedded() ? claim : claim.orTimeout(TIMEOUT_NANOS, TimeUnit.NANOSECONDS))
+        var _ = (settings.embedded() ? claim : claim.orTimeout(TIMEOUT_NANOS, TimeUnit.NANOSECONDS))
                 .whenComplete((answer, failure) -> later(0, () -> finish(url, round, began, answer, failure)));
     }
 

@@ -48,7 +48,7 @@ final class DirectoryExpiry {
     /** Watches all directories until the member stops. */
     static void watch(Delegate store) {
         DirectoryExpiry expiry = new DirectoryExpiry(store);
-        var unused = store.kv().range(Place.revisionOnly()).whenComplete((now, failure) -> {
+        var _ = store.kv().range(Place.revisionOnly()).whenComplete((now, failure) -> {
             expiry.subscribe(failure != null ? 0 : Math.max(1, now.header().revision() - REVISIONS_AT_START));
             expiry.drain();
         });

@@ -92,7 +92,7 @@ final class NodeLeases {
         collectDetached(write, detached);
         for (long lease : detached) {
             if (isOfFile(lease) && expiration(lease).toEpochMilli() - nowMillis() > SOON_SECONDS * MILLIS) {
-                var unused = leases.timeToLive(lease, true).thenAccept(left -> {
+                var _ = leases.timeToLive(lease, true).thenAccept(left -> {
                     if (left.ttlSeconds() > SOON_SECONDS && left.keys().isEmpty()) {
                         revoke(lease);
                     }

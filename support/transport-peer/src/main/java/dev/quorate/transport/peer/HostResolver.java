@@ -67,14 +67,14 @@ public final class HostResolver {
         Pending started = new Pending(new CompletableFuture<>(), new CompletableFuture<>());
         Pending running = pending.putIfAbsent(host, started);
         Pending current = running == null ? start(host, started) : running;
-        return current.doneOrSlow().thenCompose(unused -> {
+        return current.doneOrSlow().thenCompose(_ -> {
             List<InetAddress> known = previous.get(host);
             return known == null ? current.result() : CompletableFuture.completedFuture(known);
         });
     }
 
     private Pending start(String host, Pending started) {
-        var unused = started.result()
+        var _ = started.result()
                 .whenComplete((found, failure) -> started.doneOrSlow().complete(true));
         var unusedTimeout = started.doneOrSlow().completeOnTimeout(false, SLOW_MILLIS, TimeUnit.MILLISECONDS);
         try {

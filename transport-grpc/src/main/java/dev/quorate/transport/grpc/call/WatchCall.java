@@ -56,7 +56,7 @@ final class WatchCall extends ServerCall.Listener<Bytes> implements ReplyQueue.R
         private ServerCall.Listener<Bytes> reopenLater(ServerCall<Bytes, Bytes> call, Metadata headers) {
             ReplyQueue replies = ReplyQueue.ofThisLoop();
             Status status = Status.UNAVAILABLE.withDescription("the token permits only a snapshot; log in again");
-            var unused = admission
+            var _ = admission
                     .servicesFor(call, headers)
                     .auth()
                     .checkCaller()

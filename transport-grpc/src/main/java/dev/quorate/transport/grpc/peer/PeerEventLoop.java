@@ -113,7 +113,7 @@ final class PeerEventLoop implements Executor {
 
     /** Runs a task periodically. Called on the event loop. */
     void repeat(long nanos, Runnable task) {
-        var unused = loop.scheduleAtFixedRate(guard(task), nanos, nanos, TimeUnit.NANOSECONDS);
+        var _ = loop.scheduleAtFixedRate(guard(task), nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
     /** Ends the event loop, and waits for at most five seconds unless called on it. */

@@ -47,7 +47,7 @@ record KeepAliveResponses(Leases leases, Supplier<CompletableFuture<Optional<Byt
 
     @Override
     public void pace(Supplier<Outbox> outbox) {
-        Outbox unused = outbox.get(); // counts the responses when they are written
+        var _ = outbox.get(); // counts the responses when they are written
     }
 
     @Override

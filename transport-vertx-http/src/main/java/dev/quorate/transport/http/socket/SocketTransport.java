@@ -68,7 +68,7 @@ public final class SocketTransport implements io.vertx.core.transport.Transport,
                 .filter(Channel::isActive)
                 .map(port -> {
                     CompletableFuture<Boolean> closed = new CompletableFuture<>();
-                    var unused = port.close().addListener(done -> closed.complete(true));
+                    var _ = port.close().addListener(done -> closed.complete(true));
                     return closed;
                 })
                 .toArray(CompletableFuture<?>[]::new));

@@ -80,7 +80,7 @@ record JetcdInstance(Client client) implements Instance {
     @Override
     public void subscribe(String key, Consumer<byte[]> callback) throws InterruptedException {
         CountDownLatch ready = new CountDownLatch(1);
-        var unused = client.getWatchClient()
+        var _ = client.getWatchClient()
                 .watch(bytes(key), WatchOption.builder().withCreateNotify(true).build(), response -> {
                     ready.countDown();
                     response.getEvents()

@@ -48,7 +48,7 @@ record QuorateInstance(Quorate store) implements Instance {
 
     @Override
     public void subscribe(String key, Consumer<byte[]> callback) {
-        var unused = store.watch(
+        var _ = store.watch(
                 key,
                 changes ->
                         changes.forEach(change -> callback.accept(change.bytes().toArray())));
