@@ -49,7 +49,7 @@ final class Fragments {
             bytes += eventBytes;
         }
         fragments.add(response(header, watchId, false, Events.ofEncoded(events.subList(from, events.size()))));
-        return fragments;
+        return List.copyOf(fragments);
     }
 
     private static long frameBytes(ResponseHeader header, long watchId) {

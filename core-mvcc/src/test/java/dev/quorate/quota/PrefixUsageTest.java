@@ -185,6 +185,10 @@ class PrefixUsageTest {
 
     @Test
     void readsNothingOnTheApplyThreadForALargeDeletionOrARecentKey() {
+        checkLargeDeletionAndRecentKey();
+    }
+
+    private void checkLargeDeletionAndRecentKey() {
         write(() -> IntStream.range(0, 100).forEach(i -> put(Bytes.utf8("/a/" + i), 10)));
         usage.use(RulesParserTest.parse("reject prefix /a/ bytes=1MiB\nend"));
         countAll();
@@ -216,7 +220,7 @@ class PrefixUsageTest {
     @Test
     void remembersRecentKeysAtARevisionOfFourteenDigits() {
         write(() -> writer.raise(22_000_000_000_000L));
-        readsNothingOnTheApplyThreadForALargeDeletionOrARecentKey();
+        checkLargeDeletionAndRecentKey();
     }
 
     @Test

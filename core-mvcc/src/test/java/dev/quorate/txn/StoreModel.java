@@ -276,9 +276,9 @@ final class StoreModel {
         kvs.removeIf(kv -> request.minCreateRevision() != 0 && kv.createRevision() < request.minCreateRevision());
         Comparator<KeyValue> order = switch (request.sortTarget()) {
             case KEY, UNRECOGNIZED -> Comparator.comparing(KeyValue::key);
-            case VERSION -> Comparator.comparing(KeyValue::version);
-            case CREATE -> Comparator.comparing(KeyValue::createRevision);
-            case MOD -> Comparator.comparing(KeyValue::modRevision);
+            case VERSION -> Comparator.comparingLong(KeyValue::version);
+            case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
+            case MOD -> Comparator.comparingLong(KeyValue::modRevision);
             case VALUE -> Comparator.comparing(KeyValue::value);
         };
         kvs.sort(request.sortOrder() == SortOrder.DESCEND ? Collections.reverseOrder(order) : order);

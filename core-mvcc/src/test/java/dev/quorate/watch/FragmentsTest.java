@@ -59,7 +59,7 @@ class FragmentsTest {
             fragments.add(events.subList(from, to));
             from = to;
         }
-        return fragments;
+        return List.copyOf(fragments);
     }
 
     private static int size(ResponseHeader header, long id, boolean fragment, List<Bytes> events) {

@@ -71,8 +71,8 @@ class IntervalTreeTest {
         for (Comparator<Integer> order : List.of(
                 ascending,
                 ascending.reversed(),
-                Comparator.comparing((Integer number) -> Math.abs(number - count / 2)),
-                Comparator.comparing(Integer::reverse))) {
+                Comparator.comparingInt((Integer number) -> Math.abs(number - count / 2)),
+                Comparator.comparingInt(Integer::reverse))) {
             IntervalTree tree = new IntervalTree();
             List<KeyRange> ranges = IntStream.range(0, count)
                     .boxed()

@@ -105,7 +105,7 @@ public final class Main {
             raw.add(ByteText.encode(each));
         }
         if (lossless) {
-            return raw;
+            return List.copyOf(raw);
         }
         try {
             String line = ByteText.raw(Bytes.wrap(Files.readAllBytes(Path.of("/proc/self/cmdline"))));
@@ -113,7 +113,7 @@ public final class Main {
             int end = words.size() - 1; // each word ends with a zero byte
             return words.subList(end - decoded.length, end);
         } catch (IOException e) {
-            return raw; // not on Linux
+            return List.copyOf(raw); // not on Linux
         }
     }
 }

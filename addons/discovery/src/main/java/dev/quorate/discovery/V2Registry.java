@@ -102,7 +102,7 @@ final class V2Registry implements Registry {
                 }
             }
         }
-        entries.sort(Comparator.comparing(Entry::createdIndex));
+        entries.sort(Comparator.comparingLong(Entry::createdIndex));
         return entries;
     }
 

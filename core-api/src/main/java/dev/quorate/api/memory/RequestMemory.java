@@ -89,7 +89,7 @@ public final class RequestMemory {
 
     private boolean displaceStalled(Reservation needy) {
         for (Reservation reservation : large.unfinished) {
-            if (reservation != needy && reservation.idleTicks > STALL_TICKS) {
+            if (!reservation.equals(needy) && reservation.idleTicks > STALL_TICKS) {
                 newestFirst = true;
                 reservation.displace();
                 return true;
@@ -102,7 +102,7 @@ public final class RequestMemory {
         Reservation oldest = null;
         long sparedBytes = 0;
         for (Reservation reservation : medium.unfinished) {
-            if (reservation == needy) {
+            if (reservation.equals(needy)) {
                 continue;
             }
             oldest = oldest == null ? reservation : oldest;

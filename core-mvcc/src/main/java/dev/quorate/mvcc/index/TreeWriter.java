@@ -121,6 +121,7 @@ final class TreeWriter {
     }
 
     /** Applies the change below a node and returns the replacement of the node. */
+    @SuppressWarnings("ReferenceEquality") // a node that has not changed is the same object
     private Object edit(Object node, long newest) {
         if (node instanceof byte[] page) {
             long before = sizeOf(page);

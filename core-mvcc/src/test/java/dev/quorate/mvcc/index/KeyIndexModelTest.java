@@ -90,7 +90,7 @@ class KeyIndexModelTest {
     /** A published view, and the revisions that it must be able to read. */
     private record Published(View view, long from, long to) {}
 
-    private record Case(Keys keys, TreeLimits limits, long seed) {}
+    record Case(Keys keys, TreeLimits limits, long seed) {}
 
     private final HistoryModel model = new HistoryModel();
     private final List<Bytes> keys = new ArrayList<>();

@@ -274,10 +274,10 @@ final class Availability {
             long culprit = links.stream()
                     .flatMap(link -> Stream.of(link.to, link.from))
                     .max(Comparator.comparing(knowsCause::test)
-                            .thenComparing(id -> links.stream()
+                            .thenComparingLong(id -> links.stream()
                                     .filter(link -> link.touches(id))
                                     .count())
-                            .thenComparing(id ->
+                            .thenComparingLong(id ->
                                     links.stream().filter(link -> link.to == id).count()))
                     .orElseThrow();
             List<Link> own =

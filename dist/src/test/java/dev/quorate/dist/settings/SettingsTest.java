@@ -18,6 +18,7 @@ import dev.quorate.server.config.text.FeatureGate;
 import dev.quorate.server.config.text.Setting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -420,7 +421,7 @@ class SettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void readsFilesAsWindowsSavesThem(String encoding, @TempDir Path folder) throws IOException {
+    void readsFilesAsWindowsSavesThem(Charset encoding, @TempDir Path folder) throws IOException {
         Path file = Files.write(folder.resolve("c"), "\ufeffname: café\r\npre-vote: no".getBytes(encoding));
         Settings settings = of(Map.of("config-file", file.toString()), Map.of());
         assertThat(List.of(settings.get("name"), settings.get("pre-vote"))).containsExactly("café", "false");
@@ -429,7 +430,7 @@ class SettingsTest {
 
     @Test
     void namesLineAndCauseOfAFaultInAFile(@TempDir Path folder) throws IOException {
-        Path file = Files.write(folder.resolve("c"), "name: a\n# café\n\n\n".getBytes("windows-1252"));
+        Path file = Files.write(folder.resolve("c"), "name: a\n# café\n\n\n".getBytes(Charset.forName("windows-1252")));
         assertThatThrownBy(() -> of(Map.of("config-file", file.toString()), Map.of()))
                 .hasMessageContaining("line 2: the byte 0xe9 is not valid UTF-8");
         assertThatThrownBy(() -> ofFile(folder, "name: a\nquota-backend-bytes: \"4294967296\""))

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
 class PostgresContractTest {
-    private abstract static class OnPostgres extends SharedLogContract {
+    abstract static class OnPostgres extends SharedLogContract {
         abstract Database database();
 
         @Override

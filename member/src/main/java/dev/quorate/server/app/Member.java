@@ -501,7 +501,7 @@ public final class Member {
         }
         List<String> names = new ArrayList<>(log.stalledWorkers());
         names.addAll(stalledWorkers.names());
-        return names;
+        return List.copyOf(names);
     }
 
     /**

@@ -259,6 +259,6 @@ public final class Quarantine implements SnapshotGuard {
                         .withRemedy(ProblemCode.HASHES_NO_SOURCE.remedy() + ". " + howToLift(leader)));
             }
         });
-        return found;
+        return List.copyOf(found);
     }
 }

@@ -358,7 +358,7 @@ public final class RaftCore {
                         progress.next(),
                         progress.state().toString(),
                         progress.isRecentActive() || id == state.id())));
-        return members;
+        return List.copyOf(members);
     }
 
     /**

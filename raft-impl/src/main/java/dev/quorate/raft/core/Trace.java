@@ -19,7 +19,7 @@ final class Trace {
     }
 
     void message(TraceListener.Kind kind, @Nullable Message message) {
-        if (listener != TraceListener.NONE && listener.wants(kind)) {
+        if (!listener.equals(TraceListener.NONE) && listener.wants(kind)) {
             listener.on(new TraceListener.Event(
                     kind,
                     state.id(),

@@ -82,7 +82,7 @@ public final class Partitions {
     private void anyLinks(List<? extends SimulatedHost> members) {
         for (SimulatedHost from : members) {
             for (SimulatedHost to : members) {
-                if (from != to && chance.dice(3) == 0) {
+                if (!from.equals(to) && chance.dice(3) == 0) {
                     network.cut(from.id(), to.id());
                 }
             }

@@ -285,7 +285,7 @@ public final class SimulatedNetwork {
     }
 
     private static boolean sharesLink(Flight one, Flight other) {
-        return one.sender() == other.sender() && one.to() == other.to();
+        return one.sender().equals(other.sender()) && one.to() == other.to();
     }
 
     private void reportOvertaken(Mail arriving) {

@@ -32,7 +32,7 @@ public final class Mounts {
                 }
             }
         }
-        return found;
+        return List.copyOf(found);
     }
 
     /** Returns only the mount points of {@link #in}. */

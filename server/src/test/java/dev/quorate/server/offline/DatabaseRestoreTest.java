@@ -56,7 +56,7 @@ class DatabaseRestoreTest {
     private static final Bytes NAME = Bytes.utf8("name");
     private static final long LEASE = 7;
 
-    private enum Fault {
+    enum Fault {
         LOST_CALL,
         LOST_REPLY,
         RESTART,

@@ -191,9 +191,9 @@ class HoldCallsTest {
                 outcomes.add(outcome(
                         combined
                                 ? HoldCalls.servedBy(caller).grants(new GrantsRequest(600, 2))
-                                : CompletableFuture.allOf(
-                                        caller.leases().grant(GRANT),
-                                        caller.leases().grant(GRANT))));
+                                : caller.leases()
+                                        .grant(GRANT)
+                                        .thenCombine(caller.leases().grant(GRANT), List::of)));
             }
             String denied = EtcdError.PERMISSION_DENIED.text();
             assertThat(outcomes).containsExactly(denied, denied, "ok", "ok", EtcdError.USER_EMPTY.text());

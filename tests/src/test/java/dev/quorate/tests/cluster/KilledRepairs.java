@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -95,7 +96,7 @@ class KilledRepairs extends InterruptedRepairTest {
         String setting = saveSnapshot();
         Files.createDirectory(work.resolve("a"));
         List<String> others = List.of("b", "c");
-        Set<Future<EmbeddedMember>> members = new HashSet<>();
+        List<Future<EmbeddedMember>> members = new ArrayList<>();
         beforeRound = () -> others.forEach(name -> members.add(start(name)));
         Interruptions.Step check = data -> {
             members.add(start("a", setting));

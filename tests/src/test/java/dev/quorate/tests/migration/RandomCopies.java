@@ -177,7 +177,7 @@ final class RandomCopies {
 
     private String run() {
         boolean empty = target.keys(prefix).isEmpty();
-        boolean mustAccept = empty || intact.get(prefix) == source;
+        boolean mustAccept = empty || source.equals(intact.get(prefix));
         boolean mustRefuse = !mustAccept
                 && (intact.containsKey(prefix)
                         || undone.contains(prefix)

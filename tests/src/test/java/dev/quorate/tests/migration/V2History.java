@@ -181,7 +181,7 @@ record V2History(List<Step> steps) {
                     nodes.keySet().stream()
                             .filter(path -> requireNonNull(nodes.get(path)).expiry() != 0
                                     && requireNonNull(nodes.get(path)).expiry() <= step.number())
-                            .sorted(Comparator.comparing(
+                            .sorted(Comparator.comparingLong(
                                     path -> requireNonNull(nodes.get(path)).expiry()))
                             .toList()
                             .forEach(this::delete);

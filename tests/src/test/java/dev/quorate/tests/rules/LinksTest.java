@@ -61,6 +61,6 @@ class LinksTest {
                 }
             }
         }
-        return all;
+        return List.copyOf(all);
     }
 }

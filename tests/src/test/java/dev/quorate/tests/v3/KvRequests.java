@@ -124,7 +124,7 @@ final class KvRequests {
         if (dice.oneIn(2)) {
             range.setLimit(dice.below(120));
         }
-        return range.setSortTargetValue(0).build();
+        return range.setSortTarget(RangeRequest.SortTarget.KEY).build();
     }
 
     private long hugeNumber() {

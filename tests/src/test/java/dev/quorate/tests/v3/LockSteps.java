@@ -313,7 +313,7 @@ final class LockSteps {
                         .then(result -> observed.modRevision = leader.getModRevision()));
             }
         });
-        return steps;
+        return List.copyOf(steps);
     }
 
     private static boolean isElection(ByteString name) {

@@ -166,7 +166,7 @@ final class WatchSteps {
             List<Step> steps = new ArrayList<>(List.of(sync()));
             steps.add(create(number, stream, request).then(result -> stream.splitMayDiffer = false));
             steps.add(sync());
-            return steps;
+            return List.copyOf(steps);
         }
         return List.of(create(number, stream, request));
     }
@@ -220,7 +220,7 @@ final class WatchSteps {
                         "watch stream " + number + ", cancel " + id,
                         server -> at(server, number).cancel(id))
                 .then(result -> stream.ids.remove(id)));
-        return steps;
+        return List.copyOf(steps);
     }
 
     private List<Step> progress(int number, Stream stream) {
@@ -348,7 +348,7 @@ final class WatchSteps {
                             "cancel watch " + id, server -> at(server, number).cancel(id))
                     .then(result -> stream.ids.remove(id)));
         }
-        return steps;
+        return List.copyOf(steps);
     }
 
     /**

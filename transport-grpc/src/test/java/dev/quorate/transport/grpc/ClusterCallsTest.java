@@ -147,7 +147,7 @@ class ClusterCallsTest {
         byte[] answer = member.call(
                 "etcdserverpb.Maintenance/Downgrade",
                 DowngradeRequest.newBuilder()
-                        .setActionValue(1)
+                        .setAction(DowngradeRequest.DowngradeAction.ENABLE)
                         .setVersion("3.6")
                         .build()
                         .toByteArray());

@@ -34,7 +34,7 @@ class LeaseCheckpointsModelTest implements LeaseCheckpoints.Cluster, Clock {
     private static final long TTL = 1000;
     private static final int LEASES = 4;
 
-    private enum Kind {
+    enum Kind {
         EMBEDDED,
         SERVER,
         /** Renews without clearing a checkpoint. */

@@ -230,7 +230,7 @@ public final class BackupBucket implements BackupStore {
                 }
             }
 
-            /** Random data grows a little when it is compressed and encrypted. */
+            // Random data grows a little when it is compressed and encrypted.
             @Override
             public long expectedBytes() {
                 return content.expectedBytes() + content.expectedBytes() / 100;

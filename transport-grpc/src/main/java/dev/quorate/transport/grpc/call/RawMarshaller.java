@@ -41,6 +41,7 @@ final class RawMarshaller implements Marshaller<Bytes> {
      * messages.
      */
     @Nullable
+    @SuppressWarnings("ReferenceEquality") // these arrays are markers
     Status refusal(Bytes message) {
         byte[] array = message.sharedArray();
         if (array == TOO_LARGE) {

@@ -135,7 +135,7 @@ final class HttpPeerTransport extends AbstractPeerTransport<HttpPeer> implements
     protected void shutDown() {
         PeerNetwork network = context().network();
         boolean onEventLoop =
-                Vertx.currentContext() != null && Vertx.currentContext().owner() == network.vertx();
+                Vertx.currentContext() != null && Vertx.currentContext().owner().equals(network.vertx());
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         network.closePorts(() -> Future.join(
                         servers.stream().map(HttpServer::close).toList())
