@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.alarm;
 
+import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.schema.Command;
@@ -109,11 +112,11 @@ public final class Quota {
     private static long costOf(List<RequestOp> ops) {
         long cost = 0;
         for (RequestOp op : ops) {
-            if (op instanceof PutRequest put) {
-                cost += costOf(put);
-            } else if (op instanceof TxnRequest nested) {
-                cost += costOf(nested);
-            }
+            cost += switch (op) {
+                case PutRequest put -> costOf(put);
+                case TxnRequest nested -> costOf(nested);
+                case RangeRequest _, DeleteRangeRequest _, EmptyOp _ -> 0;
+            };
         }
         return cost;
     }

@@ -4,6 +4,7 @@ package dev.quorate.auth;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
@@ -33,26 +34,30 @@ public final class RequestRules {
      * @throws dev.quorate.api.error.EtcdException if the caller lacks a permission
      */
     public void require(AuthState auth, Identity caller, RequestOp request) {
-        if (request instanceof RangeRequest range) {
-            auth.requirePermission(caller, range.range(), false);
-        } else if (request instanceof PutRequest put) {
-            KeyRange key = KeyRange.single(put.key());
-            auth.requirePermission(caller, key, true);
-            requireKeysOf(auth, caller, put.lease());
-            if (put.prevKv()) {
-                auth.requirePermission(caller, key, false);
+        switch (request) {
+            case RangeRequest range -> auth.requirePermission(caller, range.range(), false);
+            case PutRequest put -> {
+                KeyRange key = KeyRange.single(put.key());
+                auth.requirePermission(caller, key, true);
+                requireKeysOf(auth, caller, put.lease());
+                if (put.prevKv()) {
+                    auth.requirePermission(caller, key, false);
+                }
             }
-        } else if (request instanceof DeleteRangeRequest delete) {
-            auth.requirePermission(caller, delete.range(), true);
-            if (delete.prevKv()) {
-                auth.requirePermission(caller, delete.range(), false);
+            case DeleteRangeRequest delete -> {
+                auth.requirePermission(caller, delete.range(), true);
+                if (delete.prevKv()) {
+                    auth.requirePermission(caller, delete.range(), false);
+                }
             }
-        } else if (request instanceof TxnRequest txn) {
-            for (Compare compare : txn.compares()) {
-                auth.requirePermission(caller, compare.range(), false);
+            case TxnRequest txn -> {
+                for (Compare compare : txn.compares()) {
+                    auth.requirePermission(caller, compare.range(), false);
+                }
+                requireAll(auth, caller, txn.success());
+                requireAll(auth, caller, txn.failure());
             }
-            requireAll(auth, caller, txn.success());
-            requireAll(auth, caller, txn.failure());
+            case EmptyOp _ -> {}
         }
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.mvcc;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
@@ -26,14 +27,14 @@ public record ResponseNeeds(MvccStore store, boolean readsRecords) {
      * @throws StoreReplacedException if a snapshot is being installed
      */
     public long bytesOf(RequestOp request) {
-        if (request instanceof PutRequest put) {
-            return put.prevKv() ? recordBytes(put.key()) : 0;
-        } else if (request instanceof DeleteRangeRequest deletion) {
-            return deletion.prevKv() ? keys(deletion.range()) * RecordReferences.BYTES_EACH : 0;
-        } else if (request instanceof RangeRequest range) {
-            return range.countOnly() ? 0 : rangeBytes(range);
-        }
-        return request instanceof TxnRequest txn ? Math.max(sum(txn.success()), sum(txn.failure())) : 0;
+        return switch (request) {
+            case PutRequest put -> put.prevKv() ? recordBytes(put.key()) : 0;
+            case DeleteRangeRequest deletion ->
+                deletion.prevKv() ? keys(deletion.range()) * RecordReferences.BYTES_EACH : 0;
+            case RangeRequest range -> range.countOnly() ? 0 : rangeBytes(range);
+            case TxnRequest txn -> Math.max(sum(txn.success()), sum(txn.failure()));
+            case EmptyOp _ -> 0;
+        };
     }
 
     private long sum(List<RequestOp> requests) {

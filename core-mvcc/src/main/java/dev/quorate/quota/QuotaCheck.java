@@ -5,7 +5,9 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.problem.QuotaReport;
@@ -93,14 +95,13 @@ public record QuotaCheck(MvccStore store, PrefixUsage usage) {
 
     /** Returns whether {@link #rejection} reads only the single keys that a write names. */
     public boolean isShort(RequestOp request) {
-        return flatten(request, new ArrayList<>()).stream().allMatch(op -> {
-            if (op instanceof PutRequest put) {
-                return usage.rules().limitsOf(put.key()).stream().allMatch(limit -> usage.isKnown(limit.prefix()));
-            }
-            return op instanceof TxnRequest txn
-                    ? txn.compares().stream().allMatch(one -> one.range().isSingle())
-                    : !(op instanceof DeleteRangeRequest delete)
-                            || delete.range().isSingle();
+        return flatten(request, new ArrayList<>()).stream().allMatch(op -> switch (op) {
+            case PutRequest put ->
+                usage.rules().limitsOf(put.key()).stream().allMatch(limit -> usage.isKnown(limit.prefix()));
+            case TxnRequest txn ->
+                txn.compares().stream().allMatch(one -> one.range().isSingle());
+            case DeleteRangeRequest delete -> delete.range().isSingle();
+            case RangeRequest _, EmptyOp _ -> true;
         });
     }
 

@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareTarget;
 import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.PutRequest;
@@ -122,14 +123,12 @@ record Decision(boolean succeeded, List<RequestOp> ops, List<Decision> nested) {
         void check(Decision decision) {
             int nested = 0;
             for (RequestOp op : decision.ops()) {
-                if (op instanceof RangeRequest range) {
-                    check(range);
-                } else if (op instanceof PutRequest put) {
-                    check(put);
-                } else if (op instanceof DeleteRangeRequest delete) {
-                    delete(delete.range());
-                } else if (op instanceof TxnRequest) {
-                    check(decision.nested().get(nested++));
+                switch (op) {
+                    case RangeRequest range -> check(range);
+                    case PutRequest put -> check(put);
+                    case DeleteRangeRequest delete -> delete(delete.range());
+                    case TxnRequest _ -> check(decision.nested().get(nested++));
+                    case EmptyOp _ -> {}
                 }
             }
         }

@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.message.KvMessages;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
@@ -94,16 +95,12 @@ public final class TxnChecks {
 
     private void check(List<RequestOp> ops, int budget, int depth) {
         for (RequestOp op : ops) {
-            if (op instanceof RangeRequest range) {
-                check(range);
-            } else if (op instanceof PutRequest put) {
-                check(put);
-            } else if (op instanceof DeleteRangeRequest delete) {
-                check(delete);
-            } else if (op instanceof TxnRequest txn) {
-                check(txn, budget, depth + 1);
-            } else {
-                throw EtcdError.KEY_NOT_FOUND.exception();
+            switch (op) {
+                case RangeRequest range -> check(range);
+                case PutRequest put -> check(put);
+                case DeleteRangeRequest delete -> check(delete);
+                case TxnRequest txn -> check(txn, budget, depth + 1);
+                case EmptyOp _ -> throw EtcdError.KEY_NOT_FOUND.exception();
             }
         }
     }

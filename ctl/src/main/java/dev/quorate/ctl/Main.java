@@ -69,6 +69,7 @@ public final class Main {
     }
 
     /** Prints a failure that no command has handled, and returns the exit code. */
+    @SuppressWarnings("IfChainToSwitch") // a switch generates a class at its first use, which fails if the heap is full
     static int report(Throwable cause, Output err) {
         if (cause instanceof ExitException exit) {
             return exit.code();

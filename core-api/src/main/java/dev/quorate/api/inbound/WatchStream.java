@@ -41,12 +41,11 @@ public interface WatchStream extends AutoCloseable {
      * @param request the request; null, for an unknown kind, is ignored as in etcd
      */
     default void serve(@Nullable WatchRequest request) {
-        if (request instanceof WatchCreateRequest create) {
-            create(create);
-        } else if (request instanceof WatchCancelRequest cancel) {
-            cancel(cancel.watchId());
-        } else if (request instanceof WatchProgressRequest) {
-            requestProgress();
+        switch (request) {
+            case WatchCreateRequest create -> create(create);
+            case WatchCancelRequest cancel -> cancel(cancel.watchId());
+            case WatchProgressRequest _ -> requestProgress();
+            case null -> {}
         }
     }
 

@@ -98,22 +98,28 @@ public final class KvMessages {
     }
 
     private static void write(ProtoWriter writer, RequestOp op) {
-        if (op instanceof RangeRequest range) {
-            int mark = writer.begin(1);
-            write(writer, range);
-            writer.end(mark);
-        } else if (op instanceof PutRequest put) {
-            int mark = writer.begin(2);
-            write(writer, put);
-            writer.end(mark);
-        } else if (op instanceof DeleteRangeRequest delete) {
-            int mark = writer.begin(3);
-            write(writer, delete);
-            writer.end(mark);
-        } else if (op instanceof TxnRequest txn) {
-            int mark = writer.begin(4);
-            write(writer, txn);
-            writer.end(mark);
+        switch (op) {
+            case RangeRequest range -> {
+                int mark = writer.begin(1);
+                write(writer, range);
+                writer.end(mark);
+            }
+            case PutRequest put -> {
+                int mark = writer.begin(2);
+                write(writer, put);
+                writer.end(mark);
+            }
+            case DeleteRangeRequest delete -> {
+                int mark = writer.begin(3);
+                write(writer, delete);
+                writer.end(mark);
+            }
+            case TxnRequest txn -> {
+                int mark = writer.begin(4);
+                write(writer, txn);
+                writer.end(mark);
+            }
+            case EmptyOp _ -> {}
         }
     }
 

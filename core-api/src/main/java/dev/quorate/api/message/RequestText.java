@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareTarget;
 import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
@@ -59,15 +60,15 @@ public final class RequestText {
             return;
         }
         first = true;
-        if (request instanceof RangeRequest range) {
-            range(range);
-        } else if (request instanceof PutRequest put) {
-            put(put);
-        } else if (request instanceof DeleteRangeRequest deletion) {
-            range(deletion.range());
-            flag("prev_kv", deletion.prevKv());
-        } else if (request instanceof TxnRequest txn) {
-            txn(txn);
+        switch (request) {
+            case RangeRequest range -> range(range);
+            case PutRequest put -> put(put);
+            case DeleteRangeRequest deletion -> {
+                range(deletion.range());
+                flag("prev_kv", deletion.prevKv());
+            }
+            case TxnRequest txn -> txn(txn);
+            case EmptyOp _ -> {}
         }
     }
 
@@ -140,14 +141,12 @@ public final class RequestText {
         String separator = "";
         for (RequestOp operation : operations) {
             text.append(separator);
-            if (operation instanceof PutRequest) {
-                nested("request_put:<", operation, '>');
-            } else if (operation instanceof TxnRequest) {
-                nested("request_txn:<", operation, '>');
-            } else if (operation instanceof RangeRequest) {
-                nested("request_range:{", operation, '}');
-            } else if (operation instanceof DeleteRangeRequest) {
-                nested("request_delete_range:{", operation, '}');
+            switch (operation) {
+                case PutRequest _ -> nested("request_put:<", operation, '>');
+                case TxnRequest _ -> nested("request_txn:<", operation, '>');
+                case RangeRequest _ -> nested("request_range:{", operation, '}');
+                case DeleteRangeRequest _ -> nested("request_delete_range:{", operation, '}');
+                case EmptyOp _ -> {}
             }
             separator = " ";
         }

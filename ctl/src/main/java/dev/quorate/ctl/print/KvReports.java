@@ -158,14 +158,12 @@ public final class KvReports {
 
         /** Returns the report of an operation, and its name in JSON. */
         private static Named named(ResponseOp op) {
-            if (op instanceof RangeResponse range) {
-                return new Named("response_range", of(range));
-            } else if (op instanceof PutResponse put) {
-                return new Named("response_put", of(put));
-            } else if (op instanceof DeleteRangeResponse delete) {
-                return new Named("response_delete_range", of(delete));
-            }
-            return new Named("response_txn", of((TxnResponse) op));
+            return switch (op) {
+                case RangeResponse range -> new Named("response_range", of(range));
+                case PutResponse put -> new Named("response_put", of(put));
+                case DeleteRangeResponse delete -> new Named("response_delete_range", of(delete));
+                case TxnResponse txn -> new Named("response_txn", of(txn));
+            };
         }
 
         private record Named(String name, Report report) {}

@@ -5,8 +5,10 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.lease.Lessor;
@@ -298,13 +300,13 @@ public final class KeyMemory {
 
     /** Returns the memory that the deletions of ranges in a request need, or any number above the maximum. */
     private long deletionBytes(RequestOp request, long bytesMax) {
-        if (request instanceof DeleteRangeRequest delete) {
-            return delete.range().isSingle() ? 0 : store.deletionBytes(delete.range(), bytesMax);
-        }
-        if (request instanceof TxnRequest txn) {
-            return Math.max(deletionBytes(txn.success(), bytesMax), deletionBytes(txn.failure(), bytesMax));
-        }
-        return 0;
+        return switch (request) {
+            case DeleteRangeRequest delete ->
+                delete.range().isSingle() ? 0 : store.deletionBytes(delete.range(), bytesMax);
+            case TxnRequest txn ->
+                Math.max(deletionBytes(txn.success(), bytesMax), deletionBytes(txn.failure(), bytesMax));
+            case RangeRequest _, PutRequest _, EmptyOp _ -> 0;
+        };
     }
 
     private long deletionBytes(List<RequestOp> requests, long bytesMax) {

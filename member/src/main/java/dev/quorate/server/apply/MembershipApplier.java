@@ -150,22 +150,25 @@ public final class MembershipApplier {
                 .addKeyValue("cluster-id", Long.toHexString(headers.clusterId()))
                 .addKeyValue("local-member-id", Long.toHexString(headers.memberId()));
         String id = Long.toHexString(change.id());
-        if (change instanceof MembershipChange.Add add) {
-            event.addKeyValue("added-peer-id", id)
-                    .addKeyValue("added-peer-peer-urls", add.member().peerUrls())
-                    .addKeyValue("added-peer-is-learner", add.member().learner())
-                    .log("added member");
-        } else if (change instanceof MembershipChange.Promote) {
-            event.addKeyValue("promoted-member-id", id).log("promote member");
-        } else if (change instanceof MembershipChange.Update update) {
-            event.addKeyValue("updated-remote-peer-id", id)
-                    .addKeyValue("updated-remote-peer-urls", update.peerUrls())
-                    .log("updated member");
-        } else if (before != null) {
-            event.addKeyValue("removed-remote-peer-id", id)
-                    .addKeyValue("removed-remote-peer-urls", before.peerUrls())
-                    .addKeyValue("removed-remote-peer-is-learner", before.learner())
-                    .log("removed member");
+        switch (change) {
+            case MembershipChange.Add add ->
+                event.addKeyValue("added-peer-id", id)
+                        .addKeyValue("added-peer-peer-urls", add.member().peerUrls())
+                        .addKeyValue("added-peer-is-learner", add.member().learner())
+                        .log("added member");
+            case MembershipChange.Promote _ ->
+                event.addKeyValue("promoted-member-id", id).log("promote member");
+            case MembershipChange.Update update ->
+                event.addKeyValue("updated-remote-peer-id", id)
+                        .addKeyValue("updated-remote-peer-urls", update.peerUrls())
+                        .log("updated member");
+            case MembershipChange.Remove _
+            when before != null ->
+                event.addKeyValue("removed-remote-peer-id", id)
+                        .addKeyValue("removed-remote-peer-urls", before.peerUrls())
+                        .addKeyValue("removed-remote-peer-is-learner", before.learner())
+                        .log("removed member");
+            case MembershipChange.Remove _ -> {}
         }
     }
 }

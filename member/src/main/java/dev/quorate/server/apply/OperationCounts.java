@@ -2,6 +2,7 @@
 package dev.quorate.server.apply;
 
 import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
@@ -116,17 +117,16 @@ public final class OperationCounts {
         List<ResponseOp> answers = response.responses();
         int done = 0;
         for (int i = 0; i < branch.size() && i < answers.size(); i++) {
-            RequestOp op = branch.get(i);
-            if (op instanceof PutRequest put) {
-                done += count(put);
-            } else if (op instanceof DeleteRangeRequest deletion) {
-                done += count(deletion);
-            } else if (op instanceof RangeRequest) {
-                ranges.add(1);
-                done++;
-            } else if (op instanceof TxnRequest nested && answers.get(i) instanceof TxnResponse answer) {
-                done += operations(nested, answer);
-            }
+            done += switch (branch.get(i)) {
+                case PutRequest put -> count(put);
+                case DeleteRangeRequest deletion -> count(deletion);
+                case RangeRequest _ -> {
+                    ranges.add(1);
+                    yield 1;
+                }
+                case TxnRequest nested when answers.get(i) instanceof TxnResponse answer -> operations(nested, answer);
+                case TxnRequest _, EmptyOp _ -> 0;
+            };
         }
         return done;
     }

@@ -3,7 +3,10 @@ package dev.quorate.server.replication;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Compare;
+import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
@@ -76,13 +79,15 @@ final class LongReads {
     }
 
     private static Stream<KeyRange> ranges(RequestOp request) {
-        if (request instanceof TxnRequest txn) {
-            return Stream.concat(
-                    txn.compares().stream().map(Compare::range),
-                    Stream.concat(txn.success().stream(), txn.failure().stream())
-                            .flatMap(LongReads::ranges));
-        }
-        return request instanceof RangeRequest range ? Stream.of(range.range()) : Stream.empty();
+        return switch (request) {
+            case TxnRequest txn ->
+                Stream.concat(
+                        txn.compares().stream().map(Compare::range),
+                        Stream.concat(txn.success().stream(), txn.failure().stream())
+                                .flatMap(LongReads::ranges));
+            case RangeRequest range -> Stream.of(range.range());
+            case PutRequest _, DeleteRangeRequest _, EmptyOp _ -> Stream.empty();
+        };
     }
 
     private void work(boolean accepted) {

@@ -83,26 +83,25 @@ public final class SlowRequests {
                 + (header.username().isEmpty()
                         ? ""
                         : " username:\"" + header.username() + "\" auth_revision:" + header.authRevision());
-        if (command instanceof Command.Put put) {
-            return "header:<" + fields + "> put:<" + RequestText.of(put.request()) + ">";
-        } else if (command instanceof Command.Txn txn) {
-            return "header:<" + fields + "> txn:<" + RequestText.of(txn.request()) + ">";
-        } else if (command instanceof Command.LeaseGrant grant) {
-            return String.format(
-                    Locale.ROOT,
-                    "header:<%s> lease_grant:<ttl:%d-second id:%016x>",
-                    fields,
-                    grant.request().ttlSeconds(),
-                    grant.request().id());
-        } else if (command instanceof Command.Range range) {
-            return "header:{" + fields + "} range:{" + RequestText.of(range.request()) + "}";
-        } else if (command instanceof Command.DeleteRange deletion) {
-            return "header:{" + fields + "} delete_range:{" + RequestText.of(deletion.request()) + "}";
-        } else if (command instanceof Command.Compaction compaction) {
-            return "header:{" + fields + "} compaction:{revision:"
-                    + compaction.request().revision() + (compaction.request().physical() ? " physical:true}" : "}");
-        }
-        return "header:<" + fields + "> " + command.kind().label(); // its content may be a secret
+        return switch (command) {
+            case Command.Put put -> "header:<" + fields + "> put:<" + RequestText.of(put.request()) + ">";
+            case Command.Txn txn -> "header:<" + fields + "> txn:<" + RequestText.of(txn.request()) + ">";
+            case Command.LeaseGrant grant ->
+                String.format(
+                        Locale.ROOT,
+                        "header:<%s> lease_grant:<ttl:%d-second id:%016x>",
+                        fields,
+                        grant.request().ttlSeconds(),
+                        grant.request().id());
+            case Command.Range range -> "header:{" + fields + "} range:{" + RequestText.of(range.request()) + "}";
+            case Command.DeleteRange deletion ->
+                "header:{" + fields + "} delete_range:{" + RequestText.of(deletion.request()) + "}";
+            case Command.Compaction compaction ->
+                "header:{" + fields + "} compaction:{revision:"
+                        + compaction.request().revision()
+                        + (compaction.request().physical() ? " physical:true}" : "}");
+            default -> "header:<" + fields + "> " + command.kind().label(); // its content may be a secret
+        };
     }
 
     private static String responseText(@Nullable Object outcome, boolean readOnly) {

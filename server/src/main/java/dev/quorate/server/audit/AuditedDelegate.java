@@ -49,10 +49,12 @@ record AuditedDelegate(Delegate delegate, CallAudit audit) implements Delegate {
     }
 
     private static boolean hasWritten(ResponseOp response) {
-        return response instanceof PutResponse
-                || (response instanceof DeleteRangeResponse delete && delete.deleted() > 0)
-                || (response instanceof TxnResponse txn
-                        && txn.responses().stream().anyMatch(AuditedDelegate::hasWritten));
+        return switch (response) {
+            case RangeResponse _ -> false;
+            case PutResponse _ -> true;
+            case DeleteRangeResponse delete -> delete.deleted() > 0;
+            case TxnResponse txn -> txn.responses().stream().anyMatch(AuditedDelegate::hasWritten);
+        };
     }
 
     @Override

@@ -4,6 +4,7 @@ package dev.quorate.server.audit;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
@@ -72,26 +73,28 @@ record Subject(String method, List<String> names, int namesOmitted, List<KeyRang
     }
 
     private static void collect(RequestOp operation, List<KeyRange> ranges) {
-        if (operation instanceof RangeRequest range) {
-            ranges.add(range.range());
-        } else if (operation instanceof PutRequest put) {
-            ranges.add(KeyRange.single(put.key()));
-        } else if (operation instanceof DeleteRangeRequest delete) {
-            ranges.add(delete.range());
-        } else if (operation instanceof TxnRequest txn) {
-            txn.compares().stream().map(Compare::range).forEach(ranges::add);
-            txn.success().forEach(inner -> collect(inner, ranges));
-            txn.failure().forEach(inner -> collect(inner, ranges));
+        switch (operation) {
+            case RangeRequest range -> ranges.add(range.range());
+            case PutRequest put -> ranges.add(KeyRange.single(put.key()));
+            case DeleteRangeRequest delete -> ranges.add(delete.range());
+            case TxnRequest txn -> {
+                txn.compares().stream().map(Compare::range).forEach(ranges::add);
+                txn.success().forEach(inner -> collect(inner, ranges));
+                txn.failure().forEach(inner -> collect(inner, ranges));
+            }
+            case EmptyOp _ -> {}
         }
     }
 
     /** Returns whether an operation can change keys. */
     static boolean isWrite(RequestOp operation) {
-        return operation instanceof PutRequest
-                || operation instanceof DeleteRangeRequest
-                || (operation instanceof TxnRequest txn
-                        && (txn.success().stream().anyMatch(Subject::isWrite)
-                                || txn.failure().stream().anyMatch(Subject::isWrite)));
+        return switch (operation) {
+            case PutRequest _, DeleteRangeRequest _ -> true;
+            case TxnRequest txn ->
+                txn.success().stream().anyMatch(Subject::isWrite)
+                        || txn.failure().stream().anyMatch(Subject::isWrite);
+            case RangeRequest _, EmptyOp _ -> false;
+        };
     }
 
     private static KeyRange copy(KeyRange range) {

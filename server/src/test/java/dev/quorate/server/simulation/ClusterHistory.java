@@ -103,20 +103,21 @@ final class ClusterHistory {
     /** Returns the members after a change, as if it were valid. */
     static Map<Long, Member> after(Map<Long, Member> before, ConfChange change) {
         Map<Long, Member> next = new TreeMap<>(before);
-        if (change.type() == ConfChange.Type.ADD_LEARNER_NODE) {
-            next.put(
-                    change.nodeId(),
-                    MemberRecords.decodeContext(change.context()).member());
-        } else if (change.type() == ConfChange.Type.REMOVE_NODE) {
-            next.remove(change.nodeId());
-        } else if (change.type() == ConfChange.Type.UPDATE_NODE) {
-            List<String> urls =
-                    MemberRecords.decodeContext(change.context()).member().peerUrls();
-            next.computeIfPresent(
-                    change.nodeId(), (id, old) -> new Member(id, old.name(), urls, List.of(), old.learner()));
-        } else {
-            next.computeIfPresent(
-                    change.nodeId(), (id, old) -> new Member(id, old.name(), old.peerUrls(), List.of(), false));
+        switch (change.type()) {
+            case ADD_LEARNER_NODE ->
+                next.put(
+                        change.nodeId(),
+                        MemberRecords.decodeContext(change.context()).member());
+            case REMOVE_NODE -> next.remove(change.nodeId());
+            case UPDATE_NODE -> {
+                List<String> urls =
+                        MemberRecords.decodeContext(change.context()).member().peerUrls();
+                next.computeIfPresent(
+                        change.nodeId(), (id, old) -> new Member(id, old.name(), urls, List.of(), old.learner()));
+            }
+            case ADD_NODE ->
+                next.computeIfPresent(
+                        change.nodeId(), (id, old) -> new Member(id, old.name(), old.peerUrls(), List.of(), false));
         }
         return next;
     }

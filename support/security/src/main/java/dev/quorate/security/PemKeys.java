@@ -71,17 +71,17 @@ final class PemKeys {
     }
 
     private static AsymmetricKeyParameter publicOf(AsymmetricKeyParameter key) throws IOException {
-        if (key instanceof RSAPrivateCrtKeyParameters rsa) {
-            return new RSAKeyParameters(false, rsa.getModulus(), rsa.getPublicExponent());
-        } else if (key instanceof ECPrivateKeyParameters curve) {
-            return new ECPublicKeyParameters(
-                    new FixedPointCombMultiplier()
-                            .multiply(curve.getParameters().getG(), curve.getD()),
-                    curve.getParameters());
-        } else if (key instanceof Ed25519PrivateKeyParameters edwards) {
-            return edwards.generatePublicKey();
-        }
-        throw new IOException("the type of the private key is not supported");
+        return switch (key) {
+            case RSAPrivateCrtKeyParameters rsa ->
+                new RSAKeyParameters(false, rsa.getModulus(), rsa.getPublicExponent());
+            case ECPrivateKeyParameters curve ->
+                new ECPublicKeyParameters(
+                        new FixedPointCombMultiplier()
+                                .multiply(curve.getParameters().getG(), curve.getD()),
+                        curve.getParameters());
+            case Ed25519PrivateKeyParameters edwards -> edwards.generatePublicKey();
+            default -> throw new IOException("the type of the private key is not supported");
+        };
     }
 
     /** Reads the first object of a file with a public key or a certificate. */

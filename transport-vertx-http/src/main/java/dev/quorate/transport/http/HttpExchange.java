@@ -170,15 +170,19 @@ final class HttpExchange {
                 stream.body().close();
             }
             release();
-        } else if (reply instanceof ReplyStream stream && !memory.becomeStream()) {
-            stream.body().close();
-            write(ExchangeMemory.NO_ROOM);
-        } else if (reply instanceof ReplyStream stream) {
-            write(stream);
-        } else if (reply instanceof Page page) {
-            write(page);
-        } else {
-            fail(failure);
+            return;
+        }
+        switch (reply) {
+            case ReplyStream stream -> {
+                if (memory.becomeStream()) {
+                    write(stream);
+                } else {
+                    stream.body().close();
+                    write(ExchangeMemory.NO_ROOM);
+                }
+            }
+            case Page page -> write(page);
+            case null -> fail(failure);
         }
     }
 

@@ -146,20 +146,24 @@ final class WebSocketExchange {
     }
 
     private void reply(@Nullable Reply answer, @Nullable Throwable failure) {
-        if (answer instanceof ReplyStream stream) {
-            reply = stream.body();
-            if (disconnected.isDone()) {
-                close();
-            } else {
-                stream.body().pace(this::openOutbox);
-                pull(stream.body());
+        switch (answer) {
+            case ReplyStream stream -> {
+                reply = stream.body();
+                if (disconnected.isDone()) {
+                    close();
+                } else {
+                    stream.body().pace(this::openOutbox);
+                    pull(stream.body());
+                }
             }
-        } else if (answer instanceof Page page) {
-            send(page.body());
-            end();
-        } else {
-            LOG.warn("a request over a WebSocket failed", failure);
-            end();
+            case Page page -> {
+                send(page.body());
+                end();
+            }
+            case null -> {
+                LOG.warn("a request over a WebSocket failed", failure);
+                end();
+            }
         }
     }
 

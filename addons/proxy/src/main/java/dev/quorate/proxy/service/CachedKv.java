@@ -11,6 +11,7 @@ import dev.quorate.api.model.CompactionResponse;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.DeleteRangeResponse;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
@@ -95,14 +96,15 @@ record CachedKv(Kv kv, KvCache cache, boolean readsCached, ProxyMetrics metrics)
 
     /** Adds the keys that an operation may change, and those of its conditions, whose cached values may be old. */
     private static void collect(RequestOp operation, List<KeyRange> changed) {
-        if (operation instanceof PutRequest put) {
-            changed.add(KeyRange.single(put.key()));
-        } else if (operation instanceof DeleteRangeRequest delete) {
-            changed.add(delete.range());
-        } else if (operation instanceof TxnRequest txn) {
-            txn.compares().stream().map(Compare::range).forEach(changed::add);
-            txn.success().forEach(each -> collect(each, changed));
-            txn.failure().forEach(each -> collect(each, changed));
+        switch (operation) {
+            case PutRequest put -> changed.add(KeyRange.single(put.key()));
+            case DeleteRangeRequest delete -> changed.add(delete.range());
+            case TxnRequest txn -> {
+                txn.compares().stream().map(Compare::range).forEach(changed::add);
+                txn.success().forEach(each -> collect(each, changed));
+                txn.failure().forEach(each -> collect(each, changed));
+            }
+            case RangeRequest _, EmptyOp _ -> {}
         }
     }
 

@@ -8,6 +8,7 @@ import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
 import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.PutRequest;
@@ -76,15 +77,14 @@ final class UnclaimedWrite<A> {
 
     /** Returns the keys that an operation may change, in either branch of a transaction. */
     static Stream<KeyRange> writtenRanges(RequestOp operation) {
-        if (operation instanceof PutRequest put) {
-            return Stream.of(KeyRange.single(put.key()));
-        } else if (operation instanceof DeleteRangeRequest delete) {
-            return Stream.of(delete.range());
-        } else if (operation instanceof TxnRequest nested) {
-            return Stream.concat(nested.success().stream(), nested.failure().stream())
-                    .flatMap(UnclaimedWrite::writtenRanges);
-        }
-        return Stream.empty();
+        return switch (operation) {
+            case PutRequest put -> Stream.of(KeyRange.single(put.key()));
+            case DeleteRangeRequest delete -> Stream.of(delete.range());
+            case TxnRequest nested ->
+                Stream.concat(nested.success().stream(), nested.failure().stream())
+                        .flatMap(UnclaimedWrite::writtenRanges);
+            case RangeRequest _, EmptyOp _ -> Stream.empty();
+        };
     }
 
     private void attempt(long pauseMillis) {

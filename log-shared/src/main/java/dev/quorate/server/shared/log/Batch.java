@@ -151,13 +151,12 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
     }
 
     private static Item item(Type type, long term, Bytes data) {
-        if (type == Type.HELLO) { // the fold must not fail in the middle of a row
-            var _ = Hello.decode(data);
-        } else if (type == Type.DROP) {
-            var _ = new Fields(data).number();
-        } else if (type == Type.WATCHES) {
-            var _ = new Item(type, term, data).prefixes();
-        }
+        var _ = switch (type) { // the fold must not fail in the middle of a row
+            case HELLO -> Hello.decode(data);
+            case DROP -> new Fields(data).number();
+            case WATCHES -> new Item(type, term, data).prefixes();
+            default -> data;
+        };
         return new Item(type, term, data);
     }
 

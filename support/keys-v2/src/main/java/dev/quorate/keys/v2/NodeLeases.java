@@ -107,14 +107,13 @@ final class NodeLeases {
      * deletion of a directory returns no keys.
      */
     private static void collectDetached(ResponseOp response, Set<Long> detached) {
-        if (response instanceof TxnResponse txn) {
-            txn.responses().forEach(each -> collectDetached(each, detached));
-        } else if (response instanceof PutResponse put && put.prevKv() != null) {
-            detached.add(put.prevKv().lease());
-        } else if (response instanceof DeleteRangeResponse delete) {
-            delete.prevKvs().forEach(key -> detached.add(key.lease()));
-        } else if (response instanceof RangeResponse kept) {
-            kept.kvs().forEach(key -> detached.remove(key.lease()));
+        switch (response) {
+            case TxnResponse txn -> txn.responses().forEach(each -> collectDetached(each, detached));
+            case PutResponse put
+            when put.prevKv() != null -> detached.add(put.prevKv().lease());
+            case PutResponse _ -> {}
+            case DeleteRangeResponse delete -> delete.prevKvs().forEach(key -> detached.add(key.lease()));
+            case RangeResponse kept -> kept.kvs().forEach(key -> detached.remove(key.lease()));
         }
     }
 

@@ -51,23 +51,22 @@ record JsonTree(Map<String, Object> fields) {
     }
 
     private static @Nullable Object value(JsonParser parser, int depth) throws IOException {
-        JsonToken token = parser.nextToken();
-        if (token == JsonToken.VALUE_STRING) {
-            return parser.getText();
-        } else if (token == JsonToken.START_OBJECT) {
-            return object(parser, depth + 1);
-        } else if (token == JsonToken.START_ARRAY) {
-            List<String> texts = new ArrayList<>();
-            while (parser.nextToken() == JsonToken.VALUE_STRING) {
-                texts.add(parser.getText());
+        return switch (parser.nextToken()) {
+            case VALUE_STRING -> parser.getText();
+            case START_OBJECT -> object(parser, depth + 1);
+            case START_ARRAY -> {
+                List<String> texts = new ArrayList<>();
+                while (parser.nextToken() == JsonToken.VALUE_STRING) {
+                    texts.add(parser.getText());
+                }
+                if (parser.currentToken() != JsonToken.END_ARRAY) {
+                    throw new IOException("unexpected value");
+                }
+                yield texts;
             }
-            if (parser.currentToken() == JsonToken.END_ARRAY) {
-                return texts;
-            }
-        } else if (token == JsonToken.VALUE_NULL) {
-            return null;
-        }
-        throw new IOException("unexpected value");
+            case VALUE_NULL -> null;
+            case null, default -> throw new IOException("unexpected value");
+        };
     }
 
     /** @throws IOException if the field has another type */

@@ -167,25 +167,25 @@ final class KeysHandler implements Handler {
         if (failure instanceof KeyException known) {
             return errorPage(known.error().code(), known.error().message(), known.reason(), known.index(), status);
         }
-        RequestException request;
-        if (failure instanceof RequestException wrong) {
-            request = wrong;
-        } else if (failure instanceof BodyTooLargeException) {
-            request = new RequestException(RequestError.INVALID_FORM, "http: POST too large");
-        } else if (failure instanceof EtcdException known && known.is(EtcdError.REQUEST_TOO_LARGE)) {
-            request =
-                    new RequestException(RequestError.INVALID_FIELD, "the request is larger than --max-request-bytes");
-        } else if (failure instanceof EtcdException known && known.is(EtcdError.TOO_MANY_OPS)) {
-            request = new RequestException(RequestError.INVALID_FIELD, "the path has too many parts for --max-txn-ops");
-        } else if (failure instanceof EtcdException known && QuotaReport.isExceeded(known)) {
-            request = new RequestException(RequestError.INVALID_FIELD, FailureText.of(known)); // clients retry a 500
-        } else if (failure instanceof EtcdException known) {
-            request = ErrorPages.isDenied(known)
-                    ? new RequestException(RequestError.UNAUTHORIZED, "Insufficient credentials")
-                    : new RequestException(RequestError.INTERNAL, FailureText.of(known));
-        } else {
-            throw new IllegalStateException("a request for a key failed", failure);
-        }
+        RequestException request = switch (failure) {
+            case RequestException wrong -> wrong;
+            case BodyTooLargeException _ -> new RequestException(RequestError.INVALID_FORM, "http: POST too large");
+            case EtcdException known
+            when known.is(EtcdError.REQUEST_TOO_LARGE) ->
+                new RequestException(RequestError.INVALID_FIELD, "the request is larger than --max-request-bytes");
+            case EtcdException known
+            when known.is(EtcdError.TOO_MANY_OPS) ->
+                new RequestException(RequestError.INVALID_FIELD, "the path has too many parts for --max-txn-ops");
+            // Clients retry a 500.
+            case EtcdException known
+            when QuotaReport.isExceeded(known) ->
+                new RequestException(RequestError.INVALID_FIELD, FailureText.of(known));
+            case EtcdException known
+            when ErrorPages.isDenied(known) ->
+                new RequestException(RequestError.UNAUTHORIZED, "Insufficient credentials");
+            case EtcdException known -> new RequestException(RequestError.INTERNAL, FailureText.of(known));
+            default -> throw new IllegalStateException("a request for a key failed", failure);
+        };
         return errorPage(request.error.code, request.error.message, request.reason, 0, status);
     }
 
