@@ -103,7 +103,7 @@ final class CompactionHashes {
         if (deferred.isEmpty()) {
             removed = new ArrayList<>();
         } else {
-            long oldest = deferred.get(0).revision;
+            long oldest = deferred.getFirst().revision;
             removed.removeIf(row -> row.compaction() <= oldest);
         }
     }
@@ -111,7 +111,7 @@ final class CompactionHashes {
     /** Returns the revision below which a compaction must call {@link #removing} for each record that it removes. */
     long deferredBelow() {
         List<Entry> deferred = deferred();
-        return deferred.isEmpty() ? 0 : deferred.get(deferred.size() - 1).compactRevision;
+        return deferred.isEmpty() ? 0 : deferred.getLast().compactRevision;
     }
 
     /** Called before the compaction of a revision removes a record from storage. */

@@ -79,7 +79,7 @@ final class PagedRangeStream implements RangeStream {
         if (kvs.isEmpty() || remaining.isSingle()) {
             return page;
         }
-        KeyRange pageRange = new KeyRange(from, kvs.get(kvs.size() - 1).key().concat(KeyRange.FROM_KEY));
+        KeyRange pageRange = new KeyRange(from, kvs.getLast().key().concat(KeyRange.FROM_KEY));
         from = pageRange.end();
         if (request.sortTarget() == SortTarget.KEY) {
             return page;

@@ -96,7 +96,7 @@ final class SortedHits {
                 : Comparator.comparingLong(Hit::rank);
         hits.sort(request.sortOrder() == SortOrder.DESCEND ? order.reversed() : order);
         while (request.limit() > 0 && hits.size() > request.limit()) {
-            sizeBytes -= hits.remove(hits.size() - 1).sizeBytes();
+            sizeBytes -= hits.removeLast().sizeBytes();
         }
         return hits;
     }

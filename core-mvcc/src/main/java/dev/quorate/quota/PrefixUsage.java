@@ -298,7 +298,7 @@ public final class PrefixUsage {
             added = sizes.list(rest, Math.max(account.since, appliedRevision), bounds.pageKeys());
             account.cursor = added.size() < bounds.pageKeys()
                     ? null
-                    : added.get(added.size() - 1).key().concat(KeyRange.FROM_KEY);
+                    : added.getLast().key().concat(KeyRange.FROM_KEY);
         }
         return new Page(account, added, deleted);
     }

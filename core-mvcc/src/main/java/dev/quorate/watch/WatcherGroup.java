@@ -39,7 +39,7 @@ final class WatcherGroup {
 
     /** Removes a watcher and moves the last one to its index. */
     void remove(Watcher watcher) {
-        Watcher last = watchers.remove(watchers.size() - 1);
+        Watcher last = watchers.removeLast();
         if (last != watcher) {
             watchers.set(watcher.indexInGroup, last);
             last.indexInGroup = watcher.indexInGroup;

@@ -24,7 +24,7 @@ class PermissionOrderTest {
             KeyRange range = new KeyRange(Bytes.utf8(keys.substring(i, i + 1)), Bytes.utf8("~" + INDEXES.charAt(i)));
             permissions.add(new Permission(PermissionType.READ, range));
         }
-        Permission added = permissions.remove(permissions.size() - 1);
+        Permission added = permissions.removeLast();
 
         StringBuilder order = new StringBuilder();
         PermissionOrder.add(permissions, added)

@@ -67,7 +67,7 @@ final class StoreModel {
 
     /** Changes that share a revision, if there are any. */
     private final class Draft {
-        final NavigableMap<Bytes, KeyValue> before = states.get(states.size() - 1);
+        final NavigableMap<Bytes, KeyValue> before = states.getLast();
         final NavigableMap<Bytes, KeyValue> keys = new TreeMap<>(before);
         final List<Row> changes = new ArrayList<>();
         final long main = states.size();
@@ -171,7 +171,7 @@ final class StoreModel {
 
     Set<Bytes> keysOf(long lease) {
         Set<Bytes> keys = new TreeSet<>();
-        for (KeyValue kv : states.get(states.size() - 1).values()) {
+        for (KeyValue kv : states.getLast().values()) {
             if (kv.lease() == lease) {
                 keys.add(kv.key());
             }

@@ -174,9 +174,9 @@ class WatchHubModelTest {
         if (response.events().isEmpty()) {
             return false;
         }
-        long last = response.events().get(response.events().size() - 1).kv().modRevision();
+        long last = response.events().getLast().kv().modRevision();
         assertThat(response.header().revision()).isEqualTo(last);
-        if (response.events().get(0).kv().modRevision() == last) {
+        if (response.events().getFirst().kv().modRevision() == last) {
             return false;
         }
         ProtoWriter writer = new ProtoWriter(WatchMessages.sizeMax(response));

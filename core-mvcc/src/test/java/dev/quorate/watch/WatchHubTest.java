@@ -294,7 +294,7 @@ class WatchHubTest {
         }
         commit(history.put("a", "1"));
         List<WatchResponse> responses = List.of(next(), next(), next());
-        Bytes first = responses.get(0).events().encoded().get(0);
+        Bytes first = responses.getFirst().events().encoded().get(0);
         responses.forEach(
                 response -> assertThat(response.events().encoded().get(0)).isSameAs(first));
     }
@@ -492,9 +492,9 @@ class WatchHubTest {
                 responses.add(response);
             }
             small.catchUp();
-            more = responses.isEmpty() || !responses.get(responses.size() - 1).canceled();
+            more = responses.isEmpty() || !responses.getLast().canceled();
         }
-        assertThat(responses.get(responses.size() - 1).compactRevision()).isEqualTo(11);
+        assertThat(responses.getLast().compactRevision()).isEqualTo(11);
     }
 
     @Test

@@ -66,7 +66,7 @@ final class S3Failures {
         List<Throwable> chain = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(16)
                 .toList();
-        Throwable root = chain.get(chain.size() - 1);
+        Throwable root = chain.getLast();
         String outer = FailureText.of(failure);
         String text = credentials.quote(FailureText.of(root).replace("Premature EOF", CUT_SHORT));
         Optional<Throwable> certificate =

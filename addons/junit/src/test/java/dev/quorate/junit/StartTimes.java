@@ -60,7 +60,7 @@ final class StartTimes {
                 what,
                 nanos.get(0) / 1e6,
                 later.get(later.size() / 2) / 1e6,
-                later.get(later.size() - 1) / 1e6);
+                later.getLast() / 1e6);
     }
 
     private static long etcd(String program, Path directory) throws IOException, InterruptedException {

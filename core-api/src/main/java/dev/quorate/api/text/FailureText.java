@@ -52,7 +52,7 @@ public final class FailureText {
         List<Throwable> chain = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
                 .toList();
-        Throwable root = chain.get(chain.size() - 1);
+        Throwable root = chain.getLast();
         String text = outermostMessage(chain, root);
         // The message for invalid input or a missing library replaces that of the parser or the class loader.
         if (root instanceof IllegalArgumentException || root instanceof ClassNotFoundException) {

@@ -98,7 +98,7 @@ public final class FileTrace implements ObservedFiles.Observer {
             String name = folder.relativize(path).toString().replace(File.separatorChar, '/');
             text.append(' ').append(name.isEmpty() ? "." : name);
         }
-        if (operations.isEmpty() || !operations.get(operations.size() - 1).contentEquals(text)) {
+        if (operations.isEmpty() || !operations.getLast().contentEquals(text)) {
             operations.add(text.toString());
         }
     }

@@ -105,7 +105,7 @@ final class Http2Channel implements Channel, Runnable {
     }
 
     private @Nullable Http2Connection current() {
-        Http2Connection last = connections.isEmpty() ? null : connections.get(connections.size() - 1);
+        Http2Connection last = connections.isEmpty() ? null : connections.getLast();
         return last != null && last.acceptsCalls() ? last : null;
     }
 

@@ -118,7 +118,7 @@ public final class PagedRange {
             }
             page = keys.iterator();
             received += keys.size();
-            rest = new KeyRange(keys.get(keys.size() - 1).key().concat(KeyRange.FROM_KEY), rest.end());
+            rest = new KeyRange(keys.getLast().key().concat(KeyRange.FROM_KEY), rest.end());
         }
         return page.hasNext() ? page.next() : null;
     }

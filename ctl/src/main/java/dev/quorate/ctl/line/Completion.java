@@ -28,7 +28,7 @@ public final class Completion {
      * @return the proposals
      */
     public static Completion of(Command root, List<String> line) {
-        String word = line.isEmpty() ? "" : line.get(line.size() - 1);
+        String word = line.isEmpty() ? "" : line.getLast();
         List<String> before = new ArrayList<>(line.subList(0, Math.max(0, line.size() - 1)));
         CommandFinder found = CommandFinder.find(root, before);
         Command command = found.command();

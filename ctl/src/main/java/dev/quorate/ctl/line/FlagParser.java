@@ -53,7 +53,7 @@ final class FlagParser implements IFactory, IParameterPreprocessor {
                 if (option != null) { // the last value wins, except for lists
                     List<String> given = option.stringValues();
                     boolean adds = flag.kind() == Flag.Kind.STRINGS;
-                    values.put(flag.name(), adds ? String.join(",", given) : given.get(given.size() - 1));
+                    values.put(flag.name(), adds ? String.join(",", given) : given.getLast());
                 }
             }
         } catch (ParameterException e) {
@@ -163,7 +163,7 @@ final class FlagParser implements IFactory, IParameterPreprocessor {
             return unknownLetter(unmatched.getUnmatched().get(0).split(" \\(while processing", 2)[0]);
         }
         if (e instanceof MissingParameterException) {
-            String last = line.get(line.size() - 1);
+            String last = line.getLast();
             char letter = last.charAt(last.length() - 1);
             return "flag needs an argument: " + (last.startsWith("--") ? last : "'" + letter + "' in -" + letter);
         }

@@ -72,7 +72,7 @@ public final class CompleteCommand {
         if (proposals.isEmpty()
                 && firstArgument
                 && WITH_KEYS.contains(completion.command().name())) {
-            Bytes prefix = line.isEmpty() ? Bytes.EMPTY : ByteText.bytes(line.get(line.size() - 1));
+            Bytes prefix = line.isEmpty() ? Bytes.EMPTY : ByteText.bytes(line.getLast());
             proposals.addAll(keys(completion.known().withDefaults(defaults), prefix, console));
         }
         return proposals;

@@ -67,7 +67,7 @@ public final class WatchDispatcher implements Runnable, Executor {
     /** Queues the changes of one revision or more. Does not wake the dispatcher while no stream is open. */
     public void offer(List<RevisionChanges> changes) {
         onOffer.accept(changes);
-        if (hub.skipIfUnwatched(changes.get(changes.size() - 1).revision())) {
+        if (hub.skipIfUnwatched(changes.getLast().revision())) {
             return;
         }
         boolean first;

@@ -63,7 +63,7 @@ public final class LibraryConflict {
         Library library = Stream.of(error.toString(), thrower)
                 .flatMap(text -> libraries.stream().filter(each -> each.isNamedIn(text)))
                 .findFirst()
-                .orElse(libraries.get(libraries.size() - 1));
+                .orElse(libraries.getLast());
         return library.name + " the libraries on the class path (" + error + "). Found: "
                 + jars(library.samples + " " + thrower) + ". " + library.needs;
     }

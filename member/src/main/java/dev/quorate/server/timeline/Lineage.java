@@ -98,7 +98,7 @@ public record Lineage(
     /** Notes in the last fork which revisions the recovery skips. A repeated attempt keeps the first note. */
     public Lineage skipping(long lastRevision, long nextRevision) {
         List<Fork> all = new ArrayList<>(forks);
-        Fork last = forks.isEmpty() ? null : forks.get(forks.size() - 1);
+        Fork last = forks.isEmpty() ? null : forks.getLast();
         if (last != null && last.nextRevision == 0) {
             all.set(all.size() - 1, new Fork(last.clusterId, last.commitIndex, last.end, lastRevision, nextRevision));
         }

@@ -100,8 +100,8 @@ final class LogView {
     /** Appends entries, which may replace uncommitted ones. Returns the last index. */
     long append(List<Entry> entries) {
         if (!entries.isEmpty()) {
-            if (entries.get(0).index() <= committed) {
-                throw new IllegalStateException("entry " + entries.get(0).index() + " would be overwritten, but "
+            if (entries.getFirst().index() <= committed) {
+                throw new IllegalStateException("entry " + entries.getFirst().index() + " would be overwritten, but "
                         + committed + " is committed");
             }
             unstable.truncateAndAppend(entries);
@@ -182,7 +182,7 @@ final class LogView {
 
     /** Returns the encoded size of entries of this log. */
     long encodedSize(List<Entry> entries) {
-        return EntrySizes.encoded(entries, term(entries.get(0).index() - 1));
+        return EntrySizes.encoded(entries, term(entries.getFirst().index() - 1));
     }
 
     void appliedTo(long index, long bytes) {
@@ -234,7 +234,7 @@ final class LogView {
     }
 
     void acceptApplying(List<Entry> entries, boolean allowUnstable) {
-        long last = entries.get(entries.size() - 1).index();
+        long last = entries.getLast().index();
         applyWindow.accept(last, encodedSize(entries), last + 1 < appliableEnd(allowUnstable));
     }
 

@@ -44,7 +44,7 @@ final class StorageSteps {
     void handleApplied(Message response) {
         List<Entry> entries = response.entries();
         if (!entries.isEmpty()) {
-            appliedTo(entries.get(entries.size() - 1).index(), state.log().encodedSize(entries));
+            appliedTo(entries.getLast().index(), state.log().encodedSize(entries));
             state.release(EntrySizes.payload(entries));
         }
     }

@@ -32,16 +32,12 @@ public record WalContent(
      * @return the index; that of the snapshot if there are no entries
      */
     public long lastIndex() {
-        return entries.isEmpty()
-                ? snapshot.index()
-                : entries.get(entries.size() - 1).index();
+        return entries.isEmpty() ? snapshot.index() : entries.getLast().index();
     }
 
     /** Returns the term of the entry at {@link #lastIndex}. */
     public long lastTerm() {
-        return entries.isEmpty()
-                ? snapshot.term()
-                : entries.get(entries.size() - 1).term();
+        return entries.isEmpty() ? snapshot.term() : entries.getLast().term();
     }
 
     /** Throws {@link WalDamagedException} if the log ends before the applied index of storage. */
@@ -57,7 +53,7 @@ public record WalContent(
     }
 
     private String lastFile() {
-        return end.segments().get(end.segments().size() - 1).name();
+        return end.segments().getLast().name();
     }
 
     /** Describes the torn batch that {@link Wal#open} discards; empty if there is none. */

@@ -90,7 +90,7 @@ final class WalScan {
                             + snapshot.index());
         }
         long[] ids = ids(metadata, name);
-        boolean full = newest.prewritten().isFull(files, segments.get(segments.size() - 1), newest);
+        boolean full = newest.prewritten().isFull(files, segments.getLast(), newest);
         WalEnd end = new WalEnd(segments, metadata, newest, full);
         return new WalContent(ids[1], ids[2], snapshot, entries.afterSnapshot(), state, end);
     }

@@ -23,8 +23,6 @@ public record StoredLog(HardState state, SnapshotMark snapshot, List<Entry> entr
 
     /** Returns the index of the last entry; that of the snapshot if there are no entries. */
     public long lastIndex() {
-        return entries.isEmpty()
-                ? snapshot.index()
-                : entries.get(entries.size() - 1).index();
+        return entries.isEmpty() ? snapshot.index() : entries.getLast().index();
     }
 }

@@ -57,7 +57,7 @@ final class InteractionNode {
     }
 
     Snapshot lastSnapshot() {
-        return history.get(history.size() - 1);
+        return history.getLast();
     }
 
     void store(@Nullable HardState state, List<Entry> entries, @Nullable Snapshot snapshot) {

@@ -45,10 +45,10 @@ final class MemoryStorage implements LogStorage {
     }
 
     void append(List<Entry> more) {
-        if (more.isEmpty() || more.get(more.size() - 1).index() < firstIndex()) {
+        if (more.isEmpty() || more.getLast().index() < firstIndex()) {
             return;
         }
-        int known = (int) Math.max(0, firstIndex() - more.get(0).index());
+        int known = (int) Math.max(0, firstIndex() - more.getFirst().index());
         entries.append(more.subList(known, more.size()));
     }
 

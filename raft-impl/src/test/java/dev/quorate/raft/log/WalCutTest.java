@@ -58,7 +58,7 @@ class WalCutTest {
                 wal.append(List.of(entry(last - 1, 900), entry(last, 900)), new HardState(1, 1, last - 2));
             }
         }
-        return disk.list().get(disk.list().size() - 1);
+        return disk.list().getLast();
     }
 
     private WalContent read() throws IOException {
@@ -104,7 +104,7 @@ class WalCutTest {
         String last = write(batches);
         assertThat(read().missingSuccessor()).isEmpty();
         disk.delete(last);
-        String full = disk.list().get(disk.list().size() - 1);
+        String full = disk.list().getLast();
         assertThat(read().missingSuccessor().orElseThrow())
                 .contains(full, "after entry " + lastIndex, "Replace this member");
         assertContinues(lastIndex);

@@ -127,7 +127,7 @@ class WalFuzzTest {
             byte[] data = whole.clone();
             damage(random, data);
             disk.write(name, data);
-            check(disk, snapshot, name.equals(names.get(names.size() - 1)));
+            check(disk, snapshot, name.equals(names.getLast()));
             disk.write(name, whole);
         }
     }

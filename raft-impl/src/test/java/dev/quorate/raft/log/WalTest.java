@@ -541,7 +541,7 @@ class WalTest {
                 wal.append(entries(next, 20), new HardState(4, 7, next));
                 next += 20;
                 List<Path> now = segments();
-                ending = String.valueOf(now.get(now.size() - 1).getFileName()).substring(17);
+                ending = String.valueOf(now.getLast().getFileName()).substring(17);
             } while (ending.compareTo("0000000000010000") < 0);
             assertThat(ending).isEqualTo(String.format(Locale.ROOT, "%016x.wal", next));
             wal.release(0x10000);

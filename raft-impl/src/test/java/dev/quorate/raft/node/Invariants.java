@@ -256,7 +256,7 @@ final class Invariants implements Rules {
             if (MachineState.isCommand(entry)) {
                 history.chosen(entry);
             }
-            if (!state.confState().equals(states.get(states.size() - 1).confState())) {
+            if (!state.confState().equals(states.getLast().confState())) {
                 confStates.put(index, state.confState());
             }
             chosen.add(entry);

@@ -551,7 +551,7 @@ final class RaftNodeTest {
             await(gate());
             synchronized (this) {
                 applied.addAll(entries);
-                appliedIndex = entries.get(entries.size() - 1).index();
+                appliedIndex = entries.getLast().index();
                 notifyAll();
             }
             return List.of();

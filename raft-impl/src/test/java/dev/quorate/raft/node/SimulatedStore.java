@@ -15,7 +15,7 @@ final class SimulatedStore {
     private MachineState durable = MachineState.EMPTY;
 
     MachineState latest() {
-        return batches.isEmpty() ? durable : batches.get(batches.size() - 1);
+        return batches.isEmpty() ? durable : batches.getLast();
     }
 
     MachineState durable() {

@@ -113,7 +113,7 @@ final class RepairSteps {
         steps.restartLog(store.withStore((engine, log) -> {
             SurvivorLog whole = Objects.requireNonNull(log);
             List<Lineage.Fork> forks = self.now().lineage().forks();
-            long certain = Math.max(whole.applied(), forks.get(forks.size() - 1).commitIndex());
+            long certain = Math.max(whole.applied(), forks.getLast().commitIndex());
             apply(engine, whole, whole.applied(), certain);
             // The entries after the commit index may be uncommitted. The old cluster may have given their revisions to
             // other writes, so those revisions are recorded as skipped.

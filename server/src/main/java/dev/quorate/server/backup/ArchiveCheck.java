@@ -74,7 +74,7 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
         LogMark mark = base.mark();
         try {
             if (!chain.isEmpty()) {
-                SegmentName name = chain.get(chain.size() - 1);
+                SegmentName name = chain.getLast();
                 link = new LogLink(name.last(), name.term(), 0);
                 Segment last = catalog.read(name);
                 link = last.link(name.last());
@@ -89,7 +89,7 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
         }
         if (isOfAnotherLog(link)) {
             return Optional.empty();
-        } else if (!log.isEmpty() && log.get(log.size() - 1).last() > link.index()) {
+        } else if (!log.isEmpty() && log.getLast().last() > link.index()) {
             LOG.atWarn().addKeyValue("index", link.index() + 1).log("the log archive lacks an entry; repairing it");
         }
         End end = new End(timeline, link.index(), link.hash(), mark);
@@ -192,8 +192,7 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
             }
             List<SegmentName> log = catalog.log(timeline, base.index());
             List<SegmentName> chain = SegmentName.chain(log, base.index());
-            long reached =
-                    chain.isEmpty() ? base.index() : chain.get(chain.size() - 1).last();
+            long reached = chain.isEmpty() ? base.index() : chain.getLast().last();
             if (reached < next || holes.isEmpty()) {
                 holes.add(0, new End(timeline, reached, 0, base.mark()));
             }

@@ -108,7 +108,7 @@ final class ArchiveState {
 
     /** Returns the index of the last mark that is not archived; 0 if there is none. */
     synchronized long lastIndex() {
-        return marks.isEmpty() ? 0 : marks.get(marks.size() - 1).index();
+        return marks.isEmpty() ? 0 : marks.getLast().index();
     }
 
     synchronized List<LogMark> marksUpTo(long index) {

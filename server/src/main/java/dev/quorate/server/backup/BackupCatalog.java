@@ -172,7 +172,7 @@ public final class BackupCatalog {
             Entry base = basesOf(backups, timeline).get(0);
             List<SegmentName> log = log(timeline, base.index());
             if (!log.isEmpty()) {
-                backups.set(backups.indexOf(base), new Entry(base.item, base.known, "", log.get(log.size() - 1)));
+                backups.set(backups.indexOf(base), new Entry(base.item, base.known, "", log.getLast()));
             }
         }
         return backups;

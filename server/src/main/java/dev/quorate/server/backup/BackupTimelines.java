@@ -71,7 +71,7 @@ public final class BackupTimelines {
 
     private void add(Entry backup) {
         TimelineId timeline = backup.timelineId();
-        Span open = spans.isEmpty() ? null : spans.get(spans.size() - 1);
+        Span open = spans.isEmpty() ? null : spans.getLast();
         if (open != null && open.timeline.equals(timeline) && open.last.index() >= backup.index()) {
             boolean later = open.last.index() == backup.index()
                     && open.last.millis() < backup.mark().millis();
@@ -128,7 +128,7 @@ public final class BackupTimelines {
                     .mapToLong(span -> span.last.index())
                     .max()
                     .orElse(0);
-            if (log.get(log.size() - 1).last() > end) {
+            if (log.getLast().last() > end) {
                 others.add("timeline " + timeline + " has segments that follow no full backup, or a gap");
             }
         });

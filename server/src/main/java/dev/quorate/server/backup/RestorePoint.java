@@ -137,7 +137,7 @@ public final class RestorePoint {
     }
 
     private long chainEnd() {
-        return chain.isEmpty() ? base.index() : chain.get(chain.size() - 1).last();
+        return chain.isEmpty() ? base.index() : chain.getLast().last();
     }
 
     /** Returns where a person finds the full backup. */

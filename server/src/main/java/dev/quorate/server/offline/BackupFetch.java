@@ -152,9 +152,7 @@ public final class BackupFetch {
             reached = point.replay(entries -> {
                 long revision = log.applyAndCompact(entries);
                 progress.report(
-                        Step.REPLAY,
-                        entries.get(entries.size() - 1).index() - point.start().index(),
-                        total);
+                        Step.REPLAY, entries.getLast().index() - point.start().index(), total);
                 return revision;
             });
         }

@@ -94,7 +94,7 @@ public final class ImportedStore implements AutoCloseable {
         if (!entries.isEmpty()) {
             write();
             PendingCommands.apply(engine, entries, clock);
-            mark = entries.get(entries.size() - 1).index();
+            mark = entries.getLast().index();
             unchanged = List.of(Buckets.KEY); // only a running member removes compacted rows
         }
     }

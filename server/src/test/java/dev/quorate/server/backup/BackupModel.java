@@ -161,7 +161,7 @@ final class BackupModel {
                     running.forEach(BackupModel::started);
                 }
                 if (!names.isEmpty()) {
-                    Path file = volume.folder.resolve(names.get(names.size() - 1));
+                    Path file = volume.folder.resolve(names.getLast());
                     Files.writeString(file, Files.readString(file).replace("good", "evil"));
                 }
             }

@@ -98,7 +98,7 @@ final class TextSnapshots implements SnapshotFormat {
 
         @Override
         public void verifyHash() {
-            if (!lines.get(lines.size() - 1).endsWith("good")) {
+            if (!lines.getLast().endsWith("good")) {
                 throw new SnapshotException("expected sha256 [1], got [2]", null);
             }
         }

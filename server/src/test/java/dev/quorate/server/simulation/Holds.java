@@ -125,7 +125,7 @@ final class Holds {
     /** Revokes the latest spare lease of an application, as an operator may. A claim may have taken it. */
     void revokeSpareLease(Application app) {
         if (!app.spareLeases.isEmpty()) {
-            long id = app.spareLeases.get(app.spareLeases.size() - 1);
+            long id = app.spareLeases.getLast();
             evicted.add(id);
             tally.count(RecipeEvent.SPARE_LEASE_REVOKED);
             var _ = app.services.leases().revoke(id);

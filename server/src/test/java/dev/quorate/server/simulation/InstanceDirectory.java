@@ -60,10 +60,7 @@ final class InstanceDirectory {
         Position end() {
             List<Entry> entries = log.entries();
             return new Position(
-                    entries.isEmpty()
-                            ? log.mark().term()
-                            : entries.get(entries.size() - 1).term(),
-                    log.lastIndex());
+                    entries.isEmpty() ? log.mark().term() : entries.getLast().term(), log.lastIndex());
         }
     }
 

@@ -105,7 +105,7 @@ final class ChunkIdWrapTest {
     }
 
     private void assertWrappedAndSkipped() {
-        assertThat(ids.get(ids.size() - 1)).as("the last of %s", ids).isBetween(COMMITS, 10 * COMMITS);
+        assertThat(ids.getLast()).as("the last of %s", ids).isBetween(COMMITS, 10 * COMMITS);
     }
 
     @Test
@@ -210,7 +210,7 @@ final class ChunkIdWrapTest {
                 assertWhole();
             }
         }
-        assertThat(ids.get(ids.size() - 1)).as("the last of %s", ids).isLessThan(COMMITS);
+        assertThat(ids.getLast()).as("the last of %s", ids).isLessThan(COMMITS);
     }
 
     /** MVStore syncs before it truncates the file. This engine leaves each file as a crash between the two does. */
@@ -252,6 +252,6 @@ final class ChunkIdWrapTest {
                 commit(engine);
             }
         }
-        assertThat(ids.get(ids.size() - 1)).isLessThan(ids.get(1));
+        assertThat(ids.getLast()).isLessThan(ids.get(1));
     }
 }

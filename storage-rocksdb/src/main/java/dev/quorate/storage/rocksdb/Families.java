@@ -25,11 +25,11 @@ record Families(RocksDB db, List<ColumnFamilyHandle> all) {
     private static final int SMALL_TABLES_MAX = 32;
 
     ColumnFamilyHandle of(Bucket bucket) {
-        return bucket.number() == REVISIONS.number() ? all.get(0) : ofMark();
+        return bucket.number() == REVISIONS.number() ? all.getFirst() : ofMark();
     }
 
     ColumnFamilyHandle ofMark() {
-        return all.get(all.size() - 1);
+        return all.getLast();
     }
 
     /**

@@ -125,7 +125,7 @@ final class RocksManifestTest {
 
     @Test
     void acceptsAnIncompleteLastRecord() throws IOException {
-        int last = records.get(records.size() - 1);
+        int last = records.getLast();
         for (int length = last; length < whole.length; length++) {
             assertThat(damagedAt(Arrays.copyOf(whole, length))).isEqualTo(-1);
         }

@@ -183,8 +183,7 @@ class ClientFaultIT {
             assertThat(revisions).containsAllEntriesOf(worker.acknowledged);
             assertThat(worker.unprocessed).noneMatch(revisions::containsKey);
             Conditions.await(
-                    "the last event",
-                    () -> worker.readEvents() >= own.get(own.size() - 1).modRevision());
+                    "the last event", () -> worker.readEvents() >= own.getLast().modRevision());
             assertThat(worker.events)
                     .filteredOn(kv -> kv.modRevision() <= store.header().revision())
                     .containsExactlyElementsOf(own);
@@ -264,7 +263,7 @@ class ClientFaultIT {
                         .isFalse();
                 response.events().forEach(event -> events.add(event.kv()));
             }
-            return events.isEmpty() ? 0 : events.get(events.size() - 1).modRevision();
+            return events.isEmpty() ? 0 : events.getLast().modRevision();
         }
     }
 

@@ -400,7 +400,7 @@ final class ModelRun {
     }
 
     private ModelHistory history() {
-        return histories.get(histories.size() - 1);
+        return histories.getLast();
     }
 
     private List<ModelSubscriber> subscribers() {

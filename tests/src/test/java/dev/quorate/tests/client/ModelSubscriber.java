@@ -107,7 +107,7 @@ abstract class ModelSubscriber {
 
         @Override
         synchronized void check(List<ModelHistory> histories) {
-            boolean replaced = !history.equals(histories.get(histories.size() - 1));
+            boolean replaced = !history.equals(histories.getLast());
             while (!calls.isEmpty() && (replaced || calls.get(0).get(0).revision() <= history.revision())) {
                 List<Change> call = calls.remove(0);
                 long revision = call.get(0).revision();
@@ -156,7 +156,7 @@ abstract class ModelSubscriber {
                         .isEqualTo(each.snapshot().entries());
             }
             shown.removeIf(each -> histories.stream().anyMatch(history -> history.had(each.snapshot())));
-            long known = histories.get(histories.size() - 1).revision();
+            long known = histories.getLast().revision();
             assertThat(shown)
                     .as("%s shows only states that the store has had", name)
                     .noneMatch(each -> each.snapshot().revision() <= known);

@@ -104,7 +104,7 @@ class ServicesContractIT {
                     break;
                 }
             }
-            services = clients.get(clients.size() - 1);
+            services = clients.getLast();
         }
 
         @AfterAll

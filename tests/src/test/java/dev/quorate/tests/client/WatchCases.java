@@ -193,7 +193,7 @@ abstract class WatchCases extends QuorateCases {
         Instant before = Instant.ofEpochSecond(1_600_000_000);
         View view = store.follow(prefix, update -> {
             gate.join(); // so that later changes of one key may share a call
-            Change last = update.changes().get(update.changes().size() - 1);
+            Change last = update.changes().getLast();
             assertThat(update.snapshot().get(last.key()).isEmpty()).isEqualTo(last.deleted());
             update.changes()
                     .forEach(change ->

@@ -36,7 +36,7 @@ class LocalSettingsIT {
         List<String> flags = new ArrayList<>(List.of(own));
         flags.add("--strict-reconfig-check=false");
         members.add(new Member(name, program, network.host(members.size()), List.of(), work.resolve(name), flags));
-        return members.get(members.size() - 1);
+        return members.getLast();
     }
 
     private void start(Member one, Member other) throws IOException, InterruptedException {
@@ -57,7 +57,7 @@ class LocalSettingsIT {
             boolean decided = result.err().matches("(?s).*(too many learner|already exists).*");
             return decided ? new Program(0, "", "") : result;
         });
-        return !tries.get(tries.size() - 1).err().contains("too many learner");
+        return !tries.getLast().err().contains("too many learner");
     }
 
     /** The list is read on each member, after a linearizable read. */

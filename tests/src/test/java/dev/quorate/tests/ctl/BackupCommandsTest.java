@@ -208,7 +208,7 @@ class BackupCommandsTest {
     @Test
     void namesTheLastStateBeforeACorruptSegment() throws IOException {
         List<Path> segments = files(work, ".*\\.log");
-        Files.writeString(segments.get(segments.size() - 1), "other content");
+        Files.writeString(segments.getLast(), "other content");
 
         assertThat(fail("backup verify DIR/backups", 1)).contains("cannot replay");
         String error = fail("backup fetch DIR/backups DIR/new.db", 1).strip();

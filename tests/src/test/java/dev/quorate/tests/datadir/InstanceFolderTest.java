@@ -126,7 +126,7 @@ class InstanceFolderTest {
         for (Path folder : folders) {
             if (Files.exists(folder.resolve(WAL))) {
                 texts.add(Files.readString(folder.resolve(WAL)));
-                assertThat(Files.readString(folder.resolve("snap/db"))).isEqualTo(texts.get(texts.size() - 1));
+                assertThat(Files.readString(folder.resolve("snap/db"))).isEqualTo(texts.getLast());
             }
         }
         return texts;

@@ -89,6 +89,6 @@ class SurroundingsIT {
                     only.isEmpty() ? List.of(SurroundingFault.values()) : List.of(SurroundingFault.valueOf(only)));
             Collections.shuffle(faults, draws);
         }
-        return faults.remove(faults.size() - 1);
+        return faults.removeLast();
     }
 }

@@ -139,8 +139,7 @@ public final class Rpc {
                         if (response.getCanceled()) {
                             done.completeExceptionally(new AssertionError("the watch was canceled: " + response));
                         }
-                        if (!events.isEmpty()
-                                && events.get(events.size() - 1).getKv().getModRevision() >= to) {
+                        if (!events.isEmpty() && events.getLast().getKv().getModRevision() >= to) {
                             done.complete(null);
                         }
                     }

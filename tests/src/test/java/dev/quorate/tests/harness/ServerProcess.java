@@ -100,7 +100,7 @@ public final class ServerProcess implements AutoCloseable {
             return;
         }
         List<String> lines = Files.readAllLines(log);
-        String last = lines.isEmpty() ? "(none)" : lines.get(lines.size() - 1);
+        String last = lines.isEmpty() ? "(none)" : lines.getLast();
         throw new IOException(
                 "server is not ready; last log line: " + last + "\nComplete log:\n" + String.join("\n", lines));
     }

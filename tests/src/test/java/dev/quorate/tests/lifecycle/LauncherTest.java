@@ -504,7 +504,7 @@ class LauncherTest {
 
     private String lastCall() throws IOException {
         List<String> calls = Files.readAllLines(work.resolve("calls"));
-        return calls.get(calls.size() - 1);
+        return calls.getLast();
     }
 
     @ParameterizedTest

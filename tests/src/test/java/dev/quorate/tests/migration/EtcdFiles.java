@@ -99,7 +99,7 @@ record EtcdFiles(List<Member> members) {
         WalOptions options =
                 new WalOptions(wal, snap, 64 << 10, WalOptions.Retention.ALL, false, () -> store, Wal.Observer.NONE);
         try (Wal log = Wal.create(options, member + 1, CLUSTER_ID)) {
-            long term = entries.get(entries.size() - 1).term();
+            long term = entries.getLast().term();
             log.append(entries, new HardState(term, 0, members.size() + (long) progress.committed()));
             if (progress.snapshot() > 0) {
                 Entry last = entries.get(members.size() + progress.snapshot() - 1);

@@ -136,7 +136,7 @@ class MetricsIT {
             List<String> buckets = bounds.getOrDefault(name, List.of());
             String range = buckets.isEmpty()
                     ? ""
-                    : buckets.size() + " from " + buckets.get(0) + " to " + buckets.get(buckets.size() - 1);
+                    : buckets.size() + " from " + buckets.getFirst() + " to " + buckets.getLast();
             metrics.put(
                     name,
                     String.join(

@@ -275,7 +275,7 @@ class SnapshotTransferTest {
             }
             checked.recover(targetEngine, sent.snapshot().mark());
 
-            assertThat(copies.get(copies.size() - 1)).isCloseTo(targetEngine.sizeOnDisk(), withinPercentage(3));
+            assertThat(copies.getLast()).isCloseTo(targetEngine.sizeOnDisk(), withinPercentage(3));
         }
     }
 
@@ -375,7 +375,7 @@ class SnapshotTransferTest {
         }
 
         long last() {
-            return events.isEmpty() ? 0 : events.get(events.size() - 1).kv().modRevision();
+            return events.isEmpty() ? 0 : events.getLast().kv().modRevision();
         }
 
         @Override

@@ -117,7 +117,7 @@ final class TestMember implements AutoCloseable {
     void apply(List<Entry> entries, int batch) {
         for (int from = 0; from < entries.size(); from += batch) {
             List<Entry> some = entries.subList(from, Math.min(from + batch, entries.size()));
-            consensus.committed = some.get(some.size() - 1).index();
+            consensus.committed = some.getLast().index();
             machine.apply(some);
         }
     }

@@ -155,7 +155,7 @@ final class Instance implements AutoCloseable {
         return log.stream()
                 .filter(line -> line.contains("the member has failed and stops"))
                 .findFirst()
-                .orElse(log.isEmpty() ? "" : log.get(log.size() - 1));
+                .orElse(log.isEmpty() ? "" : log.getLast());
     }
 
     /** Waits for the exit of a member that was started on damaged data. */

@@ -76,7 +76,7 @@ final class ElectionObserver {
     }
 
     private LeaderResponse last() {
-        return leaders.get(leaders.size() - 1);
+        return leaders.getLast();
     }
 
     void cancel() {

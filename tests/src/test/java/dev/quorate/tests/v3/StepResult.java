@@ -25,7 +25,7 @@ public record StepResult(String text, List<Message> messages) {
         if (messages.isEmpty()) {
             return 0;
         }
-        Message last = messages.get(messages.size() - 1);
+        Message last = messages.getLast();
         FieldDescriptor header = last.getDescriptorForType().findFieldByName("header");
         if (header == null) {
             return 0;

@@ -262,7 +262,7 @@ final class InboundCalls extends Http2FrameListenerDecorator implements InboundC
             page.receive(data, endOfStream);
             return padding;
         }
-        if (justRead.isEmpty() || justRead.get(justRead.size() - 1) != call) {
+        if (justRead.isEmpty() || justRead.getLast() != call) {
             justRead.add(call);
         }
         DirectMethods.Head head = call.head;

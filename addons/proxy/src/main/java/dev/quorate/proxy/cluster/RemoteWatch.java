@@ -172,9 +172,7 @@ final class RemoteWatch implements UpstreamWatchMemory.Stream, Upstream.Handle {
             } else {
                 watchMemory.release(RemoteWatch.this);
             }
-            long last = events.isEmpty()
-                    ? revision
-                    : events.get(events.size() - 1).kv().modRevision();
+            long last = events.isEmpty() ? revision : events.getLast().kv().modRevision();
             nextRevision = Math.max(nextRevision, last + 1);
             return new WatchResponse(
                     response.header(),

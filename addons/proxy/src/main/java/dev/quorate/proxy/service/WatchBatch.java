@@ -28,8 +28,8 @@ record WatchBatch(WatchResponse response, long first, long next, long bytes, Ato
                 ? new WatchBatch(response, after, after)
                 : new WatchBatch(
                         response,
-                        events.get(0).kv().modRevision(),
-                        events.get(events.size() - 1).kv().modRevision() + 1);
+                        events.getFirst().kv().modRevision(),
+                        events.getLast().kv().modRevision() + 1);
     }
 
     /** Returns the events from a revision on. */

@@ -345,8 +345,7 @@ public abstract class PeerTransportContract {
 
         await("notification of the removed member", () -> b.recorder().removedCount() > 0);
         await("message of the remaining member", () -> !a.recorder().messages().isEmpty());
-        assertThat(a.recorder().messages().get(a.recorder().messages().size() - 1))
-                .isEqualTo(heartbeat(c, a, 3));
+        assertThat(a.recorder().messages().getLast()).isEqualTo(heartbeat(c, a, 3));
         assertThat(a.transport().connectedNanos(b.id())).isEqualTo(-1);
         assertThat(c.recorder().removedCount()).isZero();
     }

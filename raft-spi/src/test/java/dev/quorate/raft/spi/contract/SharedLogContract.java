@@ -101,7 +101,7 @@ public abstract class SharedLogContract {
 
     private void append(int rows, Bytes data) {
         for (int i = 0; i < rows; i++) {
-            Position last = positions.get(positions.size() - 1);
+            Position last = positions.getLast();
             Tail tail = await(log.append(identity, last, data, true));
             assertThat(tail.appended()).isEqualTo(last.row() + 1).isEqualTo(tail.head());
             Bytes stored = FakeDatabase.stored(data, tail.server());

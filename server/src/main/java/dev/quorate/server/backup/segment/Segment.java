@@ -31,7 +31,7 @@ public record Segment(TimelineId timeline, LogLink previous, List<LogMark> marks
     }
 
     public LogMark lastMark() {
-        return marks.get(marks.size() - 1);
+        return marks.getLast();
     }
 
     /** Returns the link to an entry of this segment, or to the one before it. */

@@ -57,7 +57,7 @@ final class Listing {
         if (recursive) {
             return RangePager.NEXT;
         }
-        Bytes last = page.get(page.size() - 1).key();
+        Bytes last = page.getLast().key();
         int start = prefixLength + directory.filesBelow().key().length();
         for (int i = start; i < last.length() - 1; i++) {
             if (last.at(i) == '/') {

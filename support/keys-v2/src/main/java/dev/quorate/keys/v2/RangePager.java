@@ -75,9 +75,7 @@ final class RangePager {
             if (!page.more() || next.equals(END)) {
                 result.complete(null);
             } else {
-                start = next.equals(NEXT)
-                        ? page.kvs().get(page.kvs().size() - 1).key().concat(KeyRange.FROM_KEY)
-                        : next;
+                start = next.equals(NEXT) ? page.kvs().getLast().key().concat(KeyRange.FROM_KEY) : next;
             }
         } catch (RuntimeException e) { // otherwise the future of the page would swallow the exception
             result.completeExceptionally(e);

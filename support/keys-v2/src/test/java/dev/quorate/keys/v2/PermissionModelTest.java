@@ -125,8 +125,7 @@ class PermissionModelTest {
             granted.add(new Permission(
                     one(List.of(PermissionType.READ, PermissionType.WRITE, PermissionType.READWRITE)), range));
             auth.roleAdd(user + "-" + i).join();
-            auth.roleGrantPermission(user + "-" + i, granted.get(granted.size() - 1))
-                    .join();
+            auth.roleGrantPermission(user + "-" + i, granted.getLast()).join();
             auth.userGrantRole(user, user + "-" + i).join();
         }
         return granted;
