@@ -91,7 +91,7 @@ final class Upload extends OutputStream {
             throw tooLarge("the object would have " + (expected >> 30) + " GiB, and the limit is 1,250 GiB");
         }
         long mebibytes = ((expected / (PARTS_MAX * 4 / 5)) >> 20) + 1;
-        partBytes = (int) Math.max(PART_BYTES_MIN, Math.min(PART_BYTES_MAX, mebibytes << 20));
+        partBytes = Math.clamp(mebibytes << 20, PART_BYTES_MIN, PART_BYTES_MAX);
         buffer = partBytes == size ? buffer : Arrays.copyOf(buffer, partBytes);
     }
 

@@ -171,7 +171,7 @@ public final class PagedRange {
                         .kvs();
                 long fitting =
                         PAGE_BYTES * keys.size() / Math.max(1, keys.packed().length());
-                pageKeys = Math.max(1, Math.min(fitting, Math.min(2 * pageKeys, PAGE_KEYS_MAX)));
+                pageKeys = Math.clamp(Math.min(fitting, 2 * pageKeys), 1, PAGE_KEYS_MAX);
                 return keys;
             } catch (EtcdException e) {
                 if (e.is(EtcdError.COMPACTED)) {

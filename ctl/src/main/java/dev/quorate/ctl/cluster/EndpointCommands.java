@@ -63,12 +63,11 @@ final class EndpointCommands {
         Session session = Session.of(arguments, console);
         List<String> endpoints = Endpoints.of(session, arguments, console);
         List<Health> results = new ArrayList<>();
-        ExecutorService threads =
-                Executors.newFixedThreadPool(Math.max(1, Math.min(THREADS_MAX, endpoints.size())), task -> {
-                    Thread thread = new Thread(task, "health");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+        ExecutorService threads = Executors.newFixedThreadPool(Math.clamp(endpoints.size(), 1, THREADS_MAX), task -> {
+            Thread thread = new Thread(task, "health");
+            thread.setDaemon(true);
+            return thread;
+        });
         try {
             List<Future<Health>> checks = new ArrayList<>();
             for (String endpoint : endpoints) {

@@ -56,7 +56,7 @@ final class MemberChecks {
     }
 
     private static Instant time(double seconds) {
-        return Instant.ofEpochSecond((long) Math.max(-1e12, Math.min(1e12, seconds)));
+        return Instant.ofEpochSecond((long) Math.clamp(seconds, -1e12, 1e12));
     }
 
     /**

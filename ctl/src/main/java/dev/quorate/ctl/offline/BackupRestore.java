@@ -127,7 +127,7 @@ final class BackupRestore {
             warn("this timeline has no log archive, so only the next full backup will have the later writes");
             return;
         }
-        long seconds = Math.max(CATCH_UP_SECONDS_MIN, Math.min(CATCH_UP_SECONDS_MAX, 3 * pause.toSeconds()));
+        long seconds = Math.clamp(3 * pause.toSeconds(), CATCH_UP_SECONDS_MIN, CATCH_UP_SECONDS_MAX);
         long deadline = console.timer().monotonicNanos() + TimeUnit.SECONDS.toNanos(seconds);
         while (timelines.archivedRevision(id) < wanted) {
             if (console.timer().monotonicNanos() - deadline >= 0) {

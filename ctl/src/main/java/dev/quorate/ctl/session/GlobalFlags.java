@@ -102,7 +102,7 @@ public final class GlobalFlags {
     /** Returns the limit of a request on standard input, which leaves room for escape sequences. */
     public static ReadLimit inputLimit(Arguments arguments, Console console) {
         long requestBytes = withEnvironment(arguments, console, warning -> {}).number("max-request-bytes");
-        long mebibytes = (Math.min(Math.max(requestBytes, 0), Integer.MAX_VALUE) * 8) >> 20;
+        long mebibytes = (Math.clamp(requestBytes, 0, Integer.MAX_VALUE) * 8L) >> 20;
         return mebibytes > ReadLimit.REQUEST.mebibytes() ? new ReadLimit((int) mebibytes) : ReadLimit.REQUEST;
     }
 

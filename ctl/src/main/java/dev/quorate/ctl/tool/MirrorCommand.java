@@ -45,7 +45,7 @@ final class MirrorCommand {
         this.prefix = arguments.bytes("prefix");
         Bytes given = arguments.bytes("dest-prefix");
         this.targetPrefix = given.isEmpty() && !arguments.bool("no-dest-prefix") ? prefix : given;
-        this.operationsMax = (int) Math.max(1, Math.min(Integer.MAX_VALUE, arguments.number("max-txn-ops")));
+        this.operationsMax = Math.clamp(arguments.number("max-txn-ops"), 1, Integer.MAX_VALUE);
     }
 
     static Command create() {

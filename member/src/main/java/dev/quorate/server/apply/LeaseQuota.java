@@ -51,7 +51,7 @@ final class LeaseQuota {
         } else if (empty >= leasesMax / 2) {
             return empty + " leases have no key, and take half of the memory for keys";
         }
-        long allowance = Math.max(1, Math.min(ALLOWANCE_MAX, leasesMax / 32));
+        long allowance = Math.clamp(leasesMax / 32, 1, ALLOWANCE_MAX);
         Account account = accountOf(user.get());
         long now = clock.monotonicNanos();
         if (account.room <= 0 && (account.granted.isEmpty() || now - account.countedNanos >= RECOUNT_NANOS)) {

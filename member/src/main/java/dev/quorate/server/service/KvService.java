@@ -198,7 +198,7 @@ public final class KvService implements Kv {
         if (request.range().isSingle() || request.countOnly()) {
             return true;
         }
-        long keysMax = Math.min(SHORT_RANGE_KEYS, Math.max(1, SHORT_RANGE_BYTES / Math.max(1, store.recordBytesMax())));
+        long keysMax = Math.clamp(SHORT_RANGE_BYTES / Math.max(1, store.recordBytesMax()), 1, SHORT_RANGE_KEYS);
         boolean limited = request.limit() > 0 && request.limit() <= keysMax;
         return (limited && !scansWholeRange(request)) || store.count(request.range()) <= keysMax;
     }

@@ -43,7 +43,7 @@ final class AppendRetries {
             if (now - last.tick < last.delayTicks) {
                 return false;
             }
-            delayTicks = Math.min(Math.max(1, 2 * last.delayTicks), DELAY_TICKS_MAX);
+            delayTicks = Math.clamp(2L * last.delayTicks, 1, DELAY_TICKS_MAX);
         }
         latest.put(message.to(), new Attempt(message.term(), message.index(), now, delayTicks));
         return true;

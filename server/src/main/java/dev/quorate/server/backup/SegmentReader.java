@@ -16,7 +16,7 @@ import java.util.concurrent.FutureTask;
 /** Reads consecutive segments, several at a time. Confined to the restoring thread. */
 final class SegmentReader {
     /** A segment has about 4 MiB at most, so the segments that are read ahead take an eighth of a small heap. */
-    private static final int AHEAD = (int) Math.max(1, Math.min(8, JvmMemory.heapBytes() / (32 << 20)));
+    private static final int AHEAD = Math.clamp(JvmMemory.heapBytes() / (32 << 20), 1, 8);
 
     private final BackupCatalog catalog;
     private final Iterator<SegmentName> names;

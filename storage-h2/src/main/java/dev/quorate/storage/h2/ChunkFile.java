@@ -41,7 +41,7 @@ final class ChunkFile extends WrapSafeFile {
     ChunkFile(H2Limits limits, LongSupplier freeBytes) {
         super(Map.of("cacheSize", limits.cacheMegabytes()));
         this.freeBytes = freeBytes;
-        rewriteBytesMax = (int) Math.max(REWRITE_BYTES_MIN, Math.min(REWRITE_BYTES_MAX, limits.unsavedBytesMax()));
+        rewriteBytesMax = Math.clamp(limits.unsavedBytesMax(), REWRITE_BYTES_MIN, REWRITE_BYTES_MAX);
         setRetentionTime(0); // the delay protects against reordered writes, which an AtomicFile does not have
     }
 

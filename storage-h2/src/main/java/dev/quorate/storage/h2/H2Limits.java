@@ -19,7 +19,7 @@ record H2Limits(int cacheMegabytes, long unsavedBytesMax) {
     /** Derives the limits from the share for caches. */
     static H2Limits of(MemoryBudget memory) {
         long share = memory.share(MemoryBudget.Use.CACHES).limitBytes();
-        return new H2Limits((int) Math.max(1, Math.min(64, (share / 2) >> 20)), Math.min(128L << 20, share / 8 * 3));
+        return new H2Limits(Math.clamp((share / 2) >> 20, 1, 64), Math.min(128L << 20, share / 8 * 3));
     }
 
     long totalBytes() {

@@ -58,7 +58,7 @@ final class WriteTurns extends ChannelDuplexHandler {
     }
 
     private void startTurn(Channel channel) {
-        turnBytes = Math.max(TURN_BYTES_MIN, Math.min(TURN_BYTES_MAX, WRITTEN_PER_READ * readBytes));
+        turnBytes = Math.clamp(WRITTEN_PER_READ * readBytes, TURN_BYTES_MIN, TURN_BYTES_MAX);
         readBytes = 0;
         writtenBytes = 0;
         paused = false;

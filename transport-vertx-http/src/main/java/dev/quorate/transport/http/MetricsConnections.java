@@ -24,7 +24,7 @@ final class MetricsConnections {
     /** A few probes and scrapers use the port. Its sockets may have a sixteenth of the file descriptors. */
     static final int CONNECTIONS_MAX =
             ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                    ? (int) Math.max(4, Math.min(256, unix.getMaxFileDescriptorCount() / 32))
+                    ? Math.clamp(unix.getMaxFileDescriptorCount() / 32, 4, 256)
                     : 256;
 
     private static final Logger LOG = Logs.of(MetricsConnections.class);

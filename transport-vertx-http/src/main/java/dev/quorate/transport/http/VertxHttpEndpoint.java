@@ -74,7 +74,7 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
         PrometheusMetrics shown = metrics instanceof PrometheusMetrics known ? known : new PrometheusMetrics();
         HttpSettings http = settings.httpSettings();
         if (settings.concurrentStreamsMax() > 0) {
-            streamsMax = Math.max(STREAMS_MIN, Math.min(Integer.MAX_VALUE, settings.concurrentStreamsMax()));
+            streamsMax = Math.clamp(settings.concurrentStreamsMax(), STREAMS_MIN, Integer.MAX_VALUE);
         }
         List<RouteSet> sets = new ArrayList<>();
         if (http.v2()) {

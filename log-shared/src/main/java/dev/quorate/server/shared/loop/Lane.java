@@ -107,7 +107,7 @@ public final class Lane {
             busy = false;
         } catch (SharedLogException e) {
             failure = e;
-            pauseNanos = Math.min(PAUSE_NANOS_MAX, Math.max(PAUSE_NANOS_MIN, 2 * pauseNanos));
+            pauseNanos = Math.clamp(2 * pauseNanos, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
             loop.submit(pauseNanos + random.nextInt((int) pauseNanos), () -> busy = false);
         }
     }

@@ -121,7 +121,7 @@ public final class Setting {
 
     /** Declares an integer; a value beyond 32 bits becomes the nearest {@code int}. */
     public int number(int now) {
-        return Math.toIntExact(Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, number((long) now))));
+        return Math.clamp(number((long) now), Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
     /** Declares an integer without a sign. */

@@ -51,7 +51,7 @@ final class ChannelFactory {
         this.loop = loop;
         resolver = new HostResolver(InetAddress::getAllByName, loop::fail);
         this.tls = tls == null ? null : SslContexts.client(tls);
-        connectMillis = (int) Math.min(Integer.MAX_VALUE, Math.max(1, TimeUnit.NANOSECONDS.toMillis(connectNanos)));
+        connectMillis = Math.clamp(TimeUnit.NANOSECONDS.toMillis(connectNanos), 1, Integer.MAX_VALUE);
         this.localAddress = localAddress.isEmpty()
                 ? null
                 : new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString(localAddress), 0);
