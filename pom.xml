@@ -330,6 +330,8 @@
     </pluginManagement>
     <plugins>
       <plugin>
+        <!-- bsh-property is deprecated, but its successor gives a script no access to the session, which both scripts need.
+             The files in .mvn silence its two warnings per module; maven.config names this version. -->
         <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.9.1</version>
         <executions>
           <execution>
