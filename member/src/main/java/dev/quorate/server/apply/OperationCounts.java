@@ -124,8 +124,8 @@ public final class OperationCounts {
                     ranges.add(1);
                     yield 1;
                 }
-                case TxnRequest nested when answers.get(i) instanceof TxnResponse answer -> operations(nested, answer);
-                case TxnRequest _, EmptyOp _ -> 0;
+                case TxnRequest nested -> answers.get(i) instanceof TxnResponse answer ? operations(nested, answer) : 0;
+                case EmptyOp _ -> 0;
             };
         }
         return done;
