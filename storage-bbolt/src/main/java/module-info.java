@@ -3,7 +3,6 @@
 module dev.quorate.storage.bbolt {
     requires transitive dev.quorate.api;
     requires dev.quorate.files;
-    requires com.sun.jna;
     requires static transitive org.apiguardian.api;
     requires static transitive org.jspecify;
 

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.bbolt;
 
-import com.sun.jna.Native;
-import com.sun.jna.Platform;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,19 +41,6 @@ final class Flock {
     }
 
     /**
-     * Loads the C library.
-     *
-     * @throws LinkageError if it cannot be called
-     */
-    static Flock load() {
-        if (Platform.isWindows()) {
-            throw new UnsatisfiedLinkError("Windows has no flock");
-        }
-        Native.register(Functions.class, "c");
-        return new Flock(new Libc());
-    }
-
-    /**
      * Locks an existing file.
      *
      * @param shared whether other readers may lock it too
@@ -80,48 +65,5 @@ final class Flock {
             throw new Disk.FileInUseException();
         }
         throw new IOException("it cannot be locked: " + calls.describe(-result));
-    }
-
-    private static final class Libc implements Calls {
-        @Override
-        public int open(String path, int flags) {
-            int closeOnExec = Platform.isLinux() ? 0x8_0000 : Platform.isMac() ? 0x100_0000 : 0;
-            return checked(Functions.open(path, flags | closeOnExec));
-        }
-
-        @Override
-        public int flock(int descriptor, int operation) {
-            return checked(Functions.flock(descriptor, operation));
-        }
-
-        private static int checked(int result) {
-            return result < 0 ? -Math.max(1, Native.getLastError()) : result;
-        }
-
-        @Override
-        public void close(int descriptor) {
-            Functions.close(descriptor);
-        }
-
-        @Override
-        public boolean wouldBlock(int error) {
-            boolean systemV = Platform.isLinux() || Platform.isSolaris() || Platform.isAIX();
-            return error == (systemV ? 11 : 35);
-        }
-
-        @Override
-        public String describe(int error) {
-            return Functions.strerror(error);
-        }
-    }
-
-    private static final class Functions {
-        static native int open(String path, int flags);
-
-        static native int flock(int descriptor, int operation);
-
-        static native int close(int descriptor);
-
-        static native String strerror(int error);
     }
 }

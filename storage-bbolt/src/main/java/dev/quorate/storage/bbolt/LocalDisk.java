@@ -159,8 +159,8 @@ final class LocalDisk implements Disk {
     public void checkExcludesEtcd() throws IOException {
         if (host.flock() == null && !Boolean.getBoolean(ETCD_STOPPED)) {
             throw new IOException("etcd wrote it last and may still be running, and etcd's lock is not available ("
-                    + host.flockProblem() + "). Give the JVM -Djna.tmpdir=DIR with a writable directory that permits"
-                    + " execution, or stop etcd and give it -D" + ETCD_STOPPED + "=true");
+                    + host.flockProblem() + "). To open it without that lock, stop etcd and give the JVM -D"
+                    + ETCD_STOPPED + "=true");
         }
     }
 

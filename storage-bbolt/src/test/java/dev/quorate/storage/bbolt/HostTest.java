@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class HostTest {
     private static final BboltSettings SETTINGS = BboltSettings.of(CommitSettings.DEFAULTS);
     private static final NumberedBatches BATCHES = new NumberedBatches(2000);
-    private static final Host WITHOUT_JNA = new Host(null, "no native library", true);
+    private static final Host WITHOUT_FLOCK = new Host(null, "no native access", true);
     private static final Host WINDOWS = new Host(null, "Windows has no flock", false);
     private static final int EBADF = 9;
     private static final int EWOULDBLOCK = 11;
@@ -60,14 +60,14 @@ final class HostTest {
         }
         byte[] before = Files.readAllBytes(file);
 
-        assertThatThrownBy(() -> openReadOnly(WITHOUT_JNA)).hasMessageContaining("etcd wrote it last");
-        assertThatThrownBy(() -> open(WITHOUT_JNA))
+        assertThatThrownBy(() -> openReadOnly(WITHOUT_FLOCK)).hasMessageContaining("etcd wrote it last");
+        assertThatThrownBy(() -> open(WITHOUT_FLOCK))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContainingAll(file.toString(), "no native library", "-Djna.tmpdir", LocalDisk.ETCD_STOPPED);
+                .hasMessageContainingAll(file.toString(), "no native access", LocalDisk.ETCD_STOPPED);
         assertThat(file).hasBinaryContent(before);
 
         System.setProperty(LocalDisk.ETCD_STOPPED, "true");
-        try (BboltEngine engine = open(WITHOUT_JNA)) {
+        try (BboltEngine engine = open(WITHOUT_FLOCK)) {
             assertThat(engine.durableMark()).isPositive();
         } finally {
             System.clearProperty(LocalDisk.ETCD_STOPPED);
@@ -76,15 +76,15 @@ final class HostTest {
 
     @Test
     void locksItsOwnFileWithoutFlockAlsoAfterADefragmentation() throws IOException {
-        try (BboltEngine engine = open(WITHOUT_JNA)) {
+        try (BboltEngine engine = open(WITHOUT_FLOCK)) {
             BATCHES.write(engine, 1, 10);
             engine.compact();
-            assertThatThrownBy(() -> open(WITHOUT_JNA)).hasMessageContaining("in use");
-            assertThatThrownBy(() -> openReadOnly(WITHOUT_JNA)).hasMessageContaining("in use");
+            assertThatThrownBy(() -> open(WITHOUT_FLOCK)).hasMessageContaining("in use");
+            assertThatThrownBy(() -> openReadOnly(WITHOUT_FLOCK)).hasMessageContaining("in use");
         }
         assertThat(names()).containsExactly("db", "db.lock");
         Files.delete(directory.resolve("db.lock"));
-        try (BboltEngine engine = openReadOnly(WITHOUT_JNA)) {
+        try (BboltEngine engine = openReadOnly(WITHOUT_FLOCK)) {
             assertThat(BATCHES.check(engine)).isEqualTo(10);
         }
         assertThat(names()).containsExactly("db");

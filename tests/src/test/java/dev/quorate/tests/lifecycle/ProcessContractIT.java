@@ -460,11 +460,9 @@ class ProcessContractIT {
                     .sync()
                     .channel();
             ServerCommand command = ServerCommand.quorate(work)
-                    .javaOptions("-Dio.netty.native.workdir=" + noFolder + " -Djna.nounpack=true")
+                    .javaOptions("-Dio.netty.native.workdir=" + noFolder)
                     .process(builder -> builder.environment().put("NOTIFY_SOCKET", socket.toString()));
             try (ServerProcess server = command.start()) {
-                assertThat(Files.readString(Path.of("/proc/" + server.handle().pid() + "/maps")))
-                        .contains("/libjnidispatch.so");
                 assertThat(notice.get(30, TimeUnit.SECONDS)).isEqualTo("READY=1");
                 assertThat(server.handle().isAlive()).isTrue();
             }

@@ -61,25 +61,22 @@ class UnpackNativeTest {
 
     @Test
     void unpacksEachLibraryUnderTheNameThatItsLoaderExpects() throws IOException, InterruptedException {
-        jar("common.jar", "com/sun/jna/linux-x86-64/libjnidispatch.so");
-
         Program result = unpack();
 
         assertThat(result.exitCode()).as(result.err()).isZero();
         Path folder = home.resolve("lib/native");
         assertThat(folder.resolve("librocksdbjnijni-linux64.so")).hasContent("rocksdbjni-1.jar");
         assertThat(folder.resolve("libnetty_transport_native_epoll_x86_64.so")).hasContent("server.jar");
-        assertThat(folder.resolve("x86_64/libjnidispatch.so")).hasContent("common.jar");
-        assertThat(folder.toFile().list()).hasSize(3);
+        assertThat(folder.toFile().list()).hasSize(2);
     }
 
     @Test
     void failsIfAJarLacksItsLibrary() throws IOException, InterruptedException {
-        jar("common.jar", "com/sun/jna/renamed/libjnidispatch.so");
+        jar("server.jar", "renamed/libnetty_transport_native_epoll_x86_64.so");
 
         Program result = unpack();
 
         assertThat(result.exitCode()).isNotZero();
-        assertThat(result.err()).contains("linux-x86-64/libjnidispatch.so");
+        assertThat(result.err()).contains("META-INF/native/libnetty_transport_native_epoll_x86_64.so");
     }
 }
