@@ -15,6 +15,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code ./quorated} and {@code ./quoratectl} of a checkout, with a fake Maven that runs the file "during". */
@@ -52,6 +53,12 @@ class CheckoutScriptsTest {
         return result.out().lines().toList();
     }
 
+    /** Returns commands that leave only the basic programs and {@code more} on the PATH. */
+    private static String onlyTools(String more) {
+        return "for tool in bash dirname readlink find mkdir touch rm chmod grep sleep tee " + more
+                + "; do ln -s \"$(command -v $tool)\" tools; done; PATH=$1/tools; ";
+    }
+
     private List<String> builds() throws IOException {
         return Files.readAllLines(work.resolve("builds"));
     }
@@ -61,10 +68,8 @@ class CheckoutScriptsTest {
     void waitsForTheBuildOfAnotherCommand(String locker) throws IOException, InterruptedException {
         Files.writeString(work.resolve("during"), "touch began; until grep -qs waiting second; do sleep 0.05; done");
 
-        List<String> started =
-                run("for tool in bash dirname readlink find mkdir touch rm chmod grep sleep tee " + locker
-                        + "; do ln -s \"$(command -v $tool)\" tools; done; PATH=$1/tools; "
-                        + "./quorated & until [ -e began ]; do sleep 0.05; done; ./quoratectl 2> second; wait $!");
+        List<String> started = run(onlyTools(locker)
+                + "./quorated & until [ -e began ]; do sleep 0.05; done; ./quoratectl 2> second; wait $!");
 
         assertThat(started).containsExactlyInAnyOrder("quorated", "quoratectl");
         assertThat(builds()).singleElement().asString().contains("-Darchives=later");
@@ -83,13 +88,36 @@ class CheckoutScriptsTest {
     void showsTheErrorOutputThatMaven4LogsAsAWarningAndKeepsTheWholeLog() throws IOException, InterruptedException {
         Files.writeString(
                 work.resolve("during"),
-                "echo '[WARNING] other'; echo '[WARNING] [stderr] duplicate entry: LICENSE'; exit 1");
+                "echo '[WARNING] other'; echo '[WARNING] [stderr] duplicate entry: LICENSE'; echo '[ERROR] goal'; exit 1");
 
         assertThat(String.join("\n", run("./quorated 2>&1 || echo not started")))
-                .contains("duplicate entry: LICENSE", "target/build.log")
+                .contains("duplicate entry: LICENSE", "[ERROR] goal", "target/build.log")
                 .doesNotContain("[WARNING] other")
                 .endsWith("not started");
         assertThat(work.resolve("target/build.log")).content().contains("[WARNING] other");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Quorate needs JDK 25 or later, but Maven runs on 24.0.2     | Quorate needs JDK 25 or later
+            Quorate needs Maven 3.10 or later, but this is 3.9.11       | Quorate needs Maven 3.10 or later
+            The plugin maven-enforcer-plugin requires Maven version 3.9 | Quorate needs Maven 3.10 or later
+            """)
+    void rejectsAnOldJavaOrMavenWithOneLine(String error, String expected) throws IOException, InterruptedException {
+        Files.writeString(
+                work.resolve("during"), "printf '[ERROR] %s\\n' 'BUILD FAILURE' '" + error + "' '[Help 1]'; exit 1");
+
+        assertThat(run("./quoratectl 2>&1 || echo \"status $?\""))
+                .satisfiesExactly(
+                        line -> assertThat(line).startsWith("quorated: building"),
+                        line -> assertThat(line).startsWith("quorated: " + expected),
+                        line -> assertThat(line).isEqualTo("status 1"));
+    }
+
+    @Test
+    void usesTheWrapperWithoutMaven() throws IOException, InterruptedException {
+        assertThat(run("mv tools/mvn mvnw; " + onlyTools("") + "./quorated")).containsExactly("quorated");
+        assertThat(builds()).hasSize(1);
     }
 
     @Test
