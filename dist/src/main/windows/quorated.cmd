@@ -6,7 +6,7 @@ call :locate
 call "%QUORATE_LIB%\find-java.cmd" quorated
 if errorlevel 1 exit /b 1
 "%QUORATE_JAVA%" -XX:MaxRAMPercentage=40 -XX:+ExitOnOutOfMemoryError -Xlog:disable -Xlog:all=error:stderr -XX:+DisplayVMOutputToStderr ^
-  --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow ^
+  -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ^
   -Dslf4j.internal.verbosity=WARN -Djava.util.logging.config.class=java.lang.Object ^
   -Dio.netty.noUnsafe=false -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false ^
   -Dio.netty.handler.codec.http.defaultStrictLineParsing=false ^

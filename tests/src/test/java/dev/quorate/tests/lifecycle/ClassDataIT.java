@@ -40,15 +40,13 @@ class ClassDataIT {
         assertThat(Program.run(List.of("cp", "-R", home.toString(), moved.toString()))
                         .exitCode())
                 .isZero();
-        String listing =
-                "-XX:+PrintSharedArchiveAndExit"; // Java 17 archives only its own classes if the path has a space
-        assertThat(prints(moved, listing, "sun.security.ssl.Finished")).isFalse();
+        assertThat(usesArchive(moved)).isFalse();
 
         Program archiving =
                 Program.run(List.of(moved.resolve("bin/quorate-archive-classes").toString(), "quoratectl"));
 
         assertThat(archiving).isEqualTo(new Program(0, "", ""));
-        assertThat(prints(moved, listing, "sun.security.ssl.Finished")).isTrue();
+        assertThat(usesArchive(moved)).isTrue();
 
         Path movedAgain = Files.move(moved, work.resolve("third"));
         assertThat(usesArchive(movedAgain)).isFalse();

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs(OS.LINUX)
 class LauncherTest {
     private static final Path LAUNCHER = Path.of("../dist/src/main/launch/quorated");
+    private static final String CURRENT = "JAVA_VERSION=\"25.0.3\"\n";
 
     @TempDir
     Path work;
@@ -76,10 +77,10 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1.8.0_392", "11.0.20", "16"})
+    @ValueSource(strings = {"1.8.0_392", "17.0.9", "24"})
     void skipsAJavaThatIsTooOld(String version) throws IOException, InterruptedException {
         java("old", "IMPLEMENTOR=\"X\"\nJAVA_VERSION=\"" + version + "\"\n", "echo old");
-        java("new", "JAVA_VERSION=\"21.0.1\"\n", "echo new; for word; do echo \"<$word>\"; done; echo $LC_ALL");
+        java("new", CURRENT, "echo new; for word; do echo \"<$word>\"; done; echo $LC_ALL");
         assertThat(start("old", "new").lines())
                 .startsWith("new")
                 .contains("<" + work.resolve("home/lib/a.jar") + ":" + work.resolve("home/lib/b.jar") + ">")
@@ -88,25 +89,47 @@ class LauncherTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "quorated, bin/quorated",
+        "quorated, compat/etcd",
+        "quoratectl, bin/quoratectl",
+        "quoratectl, compat/etcdutl"
+    })
+    void rejectsAnOlderJavaWithOneLine(String source, String launcher) throws IOException, InterruptedException {
+        Path program = work.resolve("home").resolve(launcher);
+        Files.createDirectories(work.resolve("home/compat"));
+        Files.write(program, Files.readAllBytes(LAUNCHER.resolveSibling(source)));
+        Path old = java("new", "JAVA_VERSION=\"24.0.2\"\n", "echo old");
+        replaceIn("find-java", "/usr/lib/jvm", "/no-jvm");
+
+        assertThat(startAfter("PATH=/nothing; exec /bin/sh " + program))
+                .isEqualTo(new Program(
+                        1,
+                        "",
+                        program.getFileName() + ": no Java 25 or later was found (JAVA_HOME, PATH, /no-jvm); too old: "
+                                + old + " (24.0.2); install one, or set JAVA_HOME\n"));
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"bin/quorated", "bin/quoratectl"})
     void keepsTheErrorsOfTheSystemInEnglish(String launcher) throws IOException, InterruptedException {
         Files.copy(Path.of("../dist/src/main/launch/quoratectl"), work.resolve("home/bin/quoratectl"));
         Files.writeString(work.resolve("home/lib/class-path-ctl"), "c.jar\n");
-        java("some", "JAVA_VERSION=\"17\"\n", "echo \"$LC_ALL ${LANGUAGE-unset}\"");
+        java("some", CURRENT, "echo \"$LC_ALL ${LANGUAGE-unset}\"");
 
         assertThat(start(launcher, "some", "some").lines()).endsWith("C.UTF-8 unset");
     }
 
     @Test
     void asksAJavaWithoutAReleaseFileForItsVersion() throws IOException, InterruptedException {
-        java("old", "", "echo 'openjdk version \"11.0.20\" 2023-07-18' >&2");
-        java("new", "", "echo 'openjdk version \"17.0.9\" 2023-10-17' >&2");
-        assertThat(start("old", "new")).startsWith("openjdk version \"17.0.9\"");
+        java("old", "", "echo 'openjdk version \"24.0.2\" 2025-07-15' >&2");
+        java("new", "", "echo 'openjdk version \"25.0.3\" 2026-04-21' >&2");
+        assertThat(start("old", "new")).startsWith("openjdk version \"25.0.3\"");
     }
 
     @Test
     void appendsAddedLibrariesToTheClassPath() throws IOException, InterruptedException {
-        java("new", "JAVA_VERSION=\"21.0.1\"\n", "for word; do echo \"<$word>\"; done");
+        java("new", CURRENT, "for word; do echo \"<$word>\"; done");
         Path added = Files.createDirectories(work.resolve("home/lib/ext")).resolve("c.jar");
         Files.createFile(added);
         assertThat(start("new", "new")).contains("b.jar:" + added + ">");
@@ -119,7 +142,7 @@ class LauncherTest {
         Files.writeString(work.resolve("home/lib/class-path-ctl"), "c.jar\n");
         Path added = Files.createFile(
                 Files.createDirectories(work.resolve("home/lib/ext")).resolve("engine.jar"));
-        java("some", "JAVA_VERSION=\"17\"\n", "for word; do echo \"<$word>\"; done; echo $LC_ALL");
+        java("some", CURRENT, "for word; do echo \"<$word>\"; done; echo $LC_ALL");
         assertThat(start("compat/etcdutl", "some", "some").lines())
                 .contains("<-Dquorate.program=etcdutl>", "<" + work.resolve("home/lib/c.jar") + ":" + added + ">")
                 .endsWith("<dev.quorate.ctl.Main>", "<--name=a b>", "C.UTF-8");
@@ -131,7 +154,7 @@ class LauncherTest {
             throws IOException, InterruptedException {
         Files.copy(Path.of("../dist/src/main/launch/quoratectl"), work.resolve("home/bin/quoratectl"));
         Files.writeString(work.resolve("home/lib/class-path-ctl"), "c.jar\n");
-        java("some", "JAVA_VERSION=\"17.0.9\"\n", "echo \"$@\"");
+        java("some", CURRENT, "echo \"$@\"");
 
         assertThat(start("bin/quoratectl", "some", "some", line.split(" ")).contains("-Xrs"))
                 .isNotEqualTo(handles);
@@ -149,7 +172,7 @@ class LauncherTest {
     })
     void asksForFirstStepsOnATerminalWithTheMatchingCommandLine(String typed, String expected)
             throws IOException, InterruptedException {
-        java("new", "JAVA_VERSION=\"17\"\n", """
+        java("new", CURRENT, """
                 [ -n "$QUORATE_FIRST_STEPS" ] || exec echo false
                 for word; do case $word in -Dquorate.ctl=*) echo "true ${word#*=}" ;; esac; done""");
         String checkout = """
@@ -192,7 +215,7 @@ class LauncherTest {
     private void installRealJava() throws IOException {
         java(
                 "new",
-                "JAVA_VERSION=\"17\"\n",
+                CURRENT,
                 "for word; do shift; [ \"$word\" = -cp ] && word=-version; set -- \"$@\" \"$word\"; done; exec '"
                         + System.getProperty("java.home") + "/bin/java' -XX:+PrintCommandLineFlags \"$@\"");
     }
@@ -234,7 +257,7 @@ class LauncherTest {
     })
     void letsDirectMemoryGrowWithTheHeap(int machineMebibytes, String options, int directMebibytes)
             throws IOException, InterruptedException {
-        java("new", "JAVA_VERSION=\"17\"\n", "echo \"$@\"");
+        java("new", CURRENT, "echo \"$@\"");
         Path script = work.resolve("home/lib/prepare-jvm");
         Files.writeString(script, Files.readString(script).replace("/proc/", work + "/"));
         Files.writeString(work.resolve("meminfo"), "MemTotal: " + machineMebibytes * 1024 + " kB\n");
@@ -243,25 +266,15 @@ class LauncherTest {
                 .contains("-XX:MaxDirectMemorySize=" + directMebibytes + "m ");
     }
 
-    /** The JVM reads the real files, so it does not see this limit. */
-    @ParameterizedTest
-    @CsvSource({"quorated, '', 820", "quoratectl, '', 512", "quorated, -XX:MaxRAM=1000m, 400"})
-    void fitsTheHeapIntoALimitThatTheJvmMisses(String launcher, String options, long heapMebibytes)
-            throws IOException, InterruptedException {
-        installRealJava();
-        Files.write(work.resolve("home/bin/quorated"), Files.readAllBytes(LAUNCHER.resolveSibling(launcher)));
-        Files.writeString(work.resolve("home/lib/class-path-ctl"), "c.jar\n");
+    @Test
+    void sizesTheMemoryByTheLimitOfTheControlGroup() throws IOException, InterruptedException {
+        java("new", CURRENT, "echo \"$@\"");
         replaceIn("prepare-jvm", "/proc/self/cgroup", work + "/cgroup");
-        replaceIn("prepare-jvm", "/proc/meminfo", work + "/meminfo");
         replaceIn("prepare-jvm", "/sys/fs/cgroup", work.toString());
-        Files.writeString(work.resolve("meminfo"), "MemTotal: 16777216 kB\n");
         Files.writeString(work.resolve("cgroup"), "0::/\n");
-        Files.writeString(work.resolve("memory.max"), (2L << 30) + "\n");
+        Files.writeString(work.resolve("memory.max"), (600 << 20) + "\n");
 
-        Program result = startAfter("export JAVA_TOOL_OPTIONS=" + options);
-
-        long heap = Long.parseLong(result.err().replaceFirst("(?s).* -XX:MaxHeapSize=(\\d+).*", "$1"));
-        assertThat(heap >> 20).isBetween(heapMebibytes - 4, heapMebibytes + 4);
+        assertThat(startAfter(":").out()).contains(" -Xmx180m ");
     }
 
     @ParameterizedTest
@@ -286,8 +299,8 @@ class LauncherTest {
 
     @Test
     void prefersTheJavaOfTheInstallation() throws IOException, InterruptedException {
-        java("home/runtime", "JAVA_VERSION=\"17\"\n", "echo own");
-        java("new", "JAVA_VERSION=\"25\"\n", "echo other");
+        java("home/runtime", CURRENT, "echo own");
+        java("new", CURRENT, "echo other");
 
         assertThat(start("new", "new")).isEqualTo("own\n");
     }
@@ -299,7 +312,7 @@ class LauncherTest {
     }
 
     /** Installs all that creates archives, and a Java that runs {@code dump} for that, on a machine with 4 GiB. */
-    private void installArchiving(String version, String dump) throws IOException {
+    private void installArchiving(String dump) throws IOException {
         for (String script : List.of("bin/quorate-archive-classes", "lib/train")) {
             Path file = work.resolve("home").resolve(script);
             Files.copy(LAUNCHER.resolveSibling(file.getFileName()), file);
@@ -308,28 +321,29 @@ class LauncherTest {
             assertThat(work.resolve("home/bin").resolve(program).toFile().setExecutable(true))
                     .isTrue();
         }
-        for (String file : List.of("home/lib/a.jar", "home/lib/b.jar", "home/lib/quorated.classes", "dumps")) {
+        for (String file : List.of("home/lib/a.jar", "home/lib/b.jar", "dumps")) {
             Files.createFile(work.resolve(file));
         }
         standIn("nice", "export NICE=$2; shift 2; exec \"$@\""); // the real one would wait for the other tests
         Files.writeString(work.resolve("meminfo"), "MemTotal: 4194304 kB\n");
         replaceIn("prepare-jvm", "/proc/meminfo", work + "/meminfo");
         replaceIn("prepare-jvm", "/proc/self/cgroup", work + "/cgroup");
-        java("new", "JAVA_VERSION=\"" + version + "\"\n", """
+        java("new", CURRENT, """
                 work='%s'
                 echo "$*" >> "$work/calls"
                 case $* in
                   *warmup.Training*) shift $(($# - 2)); QUORATE_JAVA_OPTS=$2 "$1" ;;
                   *AOTMode=record*) touch training ;;
-                  *DumpLoadedClassList=loaded*) touch loaded; echo '"serving client traffic insecurely","address":"a:1"' ;;
+                  *DumpLoadedClassList=loaded*) touch loaded ;;
+                  *warmup.millis=0*) echo '"serving client traffic insecurely","address":"a:1"' ;;
                   *-Xshare:dump* | *AOTMode=create*) echo "$NICE" >> "$work/dumps"; echo noise; touch archive; %s ;;
                   *) for word; do case $word in *.jsa | *.aot) echo "$word" ;; esac; done ;;
                 esac""".formatted(work, dump));
     }
 
     /** Lets the launcher wait for the creation, so that a test can check that none was started. */
-    private void installArchivingInForeground(String version, String dump) throws IOException {
-        installArchiving(version, dump);
+    private void installArchivingInForeground(String dump) throws IOException {
+        installArchiving(dump);
         replaceIn("prepare-jvm", "\"$program\" &\n", "\"$program\"\n");
     }
 
@@ -349,22 +363,22 @@ class LauncherTest {
     private List<String> createdFiles() throws IOException {
         try (Stream<Path> files = Files.list(work.resolve("home/lib"))) {
             return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.startsWith("quorated") && !name.endsWith(".classes"))
+                    .filter(name -> name.startsWith("quorated"))
                     .toList();
         }
     }
 
     @Test
     void createsOneArchiveInTheBackgroundWithoutThePipesOfTheCommand() throws IOException, InterruptedException {
-        installArchiving("17", "until [ -e \"$work/go\" ] || [ ! -d \"$work\" ]; do sleep 0.05; done");
+        installArchiving("until [ -e \"$work/go\" ] || [ ! -d \"$work\" ]; do sleep 0.05; done");
         String fourStarts = "for i in 1 2 3 4; do sh home/bin/quorated 7>&1 63>&1 & done 2>&1 | cat";
 
         assertThat(archiveAfter(fourStarts)).isEmpty();
         Files.createFile(work.resolve("go"));
         Conditions.await(
-                "the archive alone", () -> String.join(" ", createdFiles()).matches("quorated-17-\\d+\\.jsa"));
+                "the archive alone", () -> String.join(" ", createdFiles()).matches("quorated-25-\\d+\\.aot"));
 
-        assertThat(archiveAfter(":")).startsWith("-XX:SharedArchiveFile=" + work + "/home/lib/quorated-17-");
+        assertThat(archiveAfter(":")).startsWith("-XX:AOTCache=" + work + "/home/lib/quorated-25-");
         assertThat(dumps()).containsExactly("19");
     }
 
@@ -380,7 +394,7 @@ class LauncherTest {
                 "touch -t 200101010000 home/lib/*.aot; chmod g+w home/lib/*.aot"
             })
     void replacesAnArchiveAfterAChange(String change) throws IOException, InterruptedException {
-        installArchivingInForeground("25", ":");
+        installArchivingInForeground(":");
         archiveAfter(":");
         assertThat(archiveAfter(":")).startsWith("-XX:AOTCache=");
 
@@ -390,42 +404,50 @@ class LauncherTest {
         assertThat(dumps()).hasSize(2);
     }
 
-    @Test
-    void trainsFirstIfTheBuildHasLeftThatOut() throws IOException, InterruptedException {
-        installArchivingInForeground("17", ":");
+    /** Listing the classes needs a temporary server, and so more memory. */
+    @ParameterizedTest
+    @CsvSource({
+        ":, true",
+        "echo MemTotal: 1500000 kB > meminfo, false",
+        "echo MemTotal: 1500000 kB > meminfo; touch home/lib/quoratectl.classes, true"
+    })
+    void listsTheClassesOfTheCommandLineIfTheBuildHasLeftThatOut(String commands, boolean archived)
+            throws IOException, InterruptedException {
+        installArchivingInForeground(":");
+        Files.copy(LAUNCHER.resolveSibling("quoratectl"), work.resolve("home/bin/quoratectl"));
+        Files.writeString(work.resolve("home/lib/class-path-ctl"), "a.jar\n");
+        String twoStarts =
+                "; chmod +x home/bin/*; touch home/lib/ctl-commands; home/bin/quoratectl; exec home/bin/quoratectl";
 
-        assertThat(archiveAfter("mv home/lib/quorated.classes home/lib/untrained"))
-                .isEmpty();
-
-        assertThat(archiveAfter(":")).startsWith("-XX:SharedArchiveFile=");
-        assertThat(createdFiles()).singleElement().asString().endsWith(".jsa");
+        assertThat(archiveAfter(commands + twoStarts).matches("-XX:SharedArchiveFile=.*/quoratectl-25-\\d+\\.jsa"))
+                .isEqualTo(archived);
     }
 
     @Test
     void discardsAnArchiveOfJarsThatWereRebuiltMeanwhile() throws IOException, InterruptedException {
-        installArchivingInForeground("17", "echo 1 > \"$work/home/lib/checksum\"");
-        archiveAfter("mv home/lib/quorated.classes home/lib/untrained");
+        installArchivingInForeground("echo 1 > \"$work/home/lib/checksum\"");
+        archiveAfter(":");
         assertThat(createdFiles()).singleElement().asString().contains(".tried-");
 
         assertThat(archiveAfter(":")).isEmpty();
 
-        assertThat(archiveAfter(":")).startsWith("-XX:SharedArchiveFile=");
+        assertThat(archiveAfter(":")).startsWith("-XX:AOTCache=");
     }
 
     @Test
     void keepsThreeArchives() throws IOException, InterruptedException {
-        installArchivingInForeground("17", ":");
-        archiveAfter("for i in 1 2 3 4; do touch -t 200${i}01010000 home/lib/quorated-17-$i.jsa; done");
+        installArchivingInForeground(":");
+        archiveAfter("for i in 1 2 3 4; do touch -t 200${i}01010000 home/lib/quorated-25-$i.aot; done");
 
         assertThat(createdFiles())
-                .filteredOn(name -> name.endsWith(".jsa"))
+                .filteredOn(name -> name.endsWith(".aot"))
                 .hasSize(3)
-                .contains("quorated-17-3.jsa", "quorated-17-4.jsa");
+                .contains("quorated-25-3.aot", "quorated-25-4.aot");
     }
 
     @Test
     void repeatsAFailedCreationOnlyOnAnotherDay() throws IOException, InterruptedException {
-        installArchivingInForeground("17", "exit 1");
+        installArchivingInForeground("exit 1");
         standIn("date", "cat " + work + "/day");
 
         for (String day : List.of("1", "1", "2", "2")) {
@@ -438,13 +460,13 @@ class LauncherTest {
 
     @Test
     void takesOverFromACreationThatWasKilled() throws IOException, InterruptedException {
-        installArchivingInForeground("17", ":");
+        installArchivingInForeground(":");
         archiveAfter("mkdir home/lib/quorated.work");
         assertThat(dumps()).isEmpty();
 
         archiveAfter("touch -t 200101010000 home/lib/quorated.work");
 
-        assertThat(createdFiles()).singleElement().asString().endsWith(".jsa");
+        assertThat(createdFiles()).singleElement().asString().endsWith(".aot");
     }
 
     @ParameterizedTest
@@ -452,12 +474,10 @@ class LauncherTest {
             strings = {
                 "export QUORATE_AUTO_ARCHIVE=false",
                 "export QUORATE_JAVA_OPTS=-Xshare:off",
-                "echo MemTotal: 500000 kB > meminfo",
-                "mv home/lib/quorated.classes home/lib/untrained; echo MemTotal: 1500000 kB > meminfo",
-                "rm home/lib/quorated.classes"
+                "echo MemTotal: 1500000 kB > meminfo"
             })
     void createsNoArchive(String commands) throws IOException, InterruptedException {
-        installArchivingInForeground("17", ":");
+        installArchivingInForeground(":");
 
         assertThat(archiveAfter(commands)).isEmpty();
 
@@ -474,7 +494,7 @@ class LauncherTest {
         "mkdir -p -m 770 open; export QUORATE_CACHE_DIR=$1/open/below, ''"
     })
     void usesAPrivateCacheWithoutWriteAccess(String commands, String folder) throws IOException, InterruptedException {
-        installArchivingInForeground("17", ":");
+        installArchivingInForeground(":");
         replaceIn("prepare-jvm", "[ ! -w \"$folder\" ]", "true"); // permissions do not stop root
         archiveAfter(commands);
 
@@ -487,7 +507,7 @@ class LauncherTest {
     @ParameterizedTest
     @ValueSource(strings = {"-Xshare:off", "-XX:+AutoCreateSharedArchive", "-XX:AOTCacheOutput=own"})
     void omitsTheAotCacheIfTheJvmWouldRefuseIt(String options) throws IOException, InterruptedException {
-        installArchivingInForeground("25", ":");
+        installArchivingInForeground(":");
         archiveAfter(":");
 
         assertThat(archiveAfter("export QUORATE_JAVA_OPTS=" + options)).isEmpty();
@@ -496,7 +516,7 @@ class LauncherTest {
 
     /** Creates the cache with profiles, after some commands of the shell. */
     private void installProfiles(String commands) throws IOException, InterruptedException {
-        installArchiving("25", "echo cache > archive");
+        installArchiving("echo cache > archive");
         assertThat(archiveAfter(commands + "; mkdir new/lib; touch new/lib/modules; cp /bin/true new/bin/keytool; "
                         + "home/bin/quorate-archive-classes --profiles"))
                 .endsWith("/lib/profiles.aot");
@@ -560,24 +580,19 @@ class LauncherTest {
                         call -> assertThat(call).contains("/profiles.aot"));
     }
 
-    @ParameterizedTest
-    @CsvSource({"17, 16384, 130000", "25, 15000, 15000"})
-    void recordsNoProfilesUnasked(String version, int callsOnLinux, int callsElsewhere)
-            throws IOException, InterruptedException {
-        int callsBeforeC2 = Files.exists(Path.of("/proc/self")) ? callsOnLinux : callsElsewhere;
-        installArchivingInForeground(version, ":");
+    @Test
+    void recordsNoProfilesUnasked() throws IOException, InterruptedException {
+        installArchivingInForeground(":");
         archiveAfter(":");
 
-        assertThat(archiveAfter(":")).contains("/quorated-" + version);
-        assertThat(lastCall())
-                .contains("-XX:Tier4InvocationThreshold=" + callsBeforeC2 + " ")
-                .doesNotContain("Tier2");
+        assertThat(archiveAfter(":")).contains("/quorated-25");
+        assertThat(lastCall()).doesNotContain("Tier2");
     }
 
     /** A compiler thread without CPU time would delay each safepoint, and the JVM limits their number by the memory. */
     @Test
     void leavesThePriorityAndTheNumberOfCompilerThreadsToTheJvm() throws IOException, InterruptedException {
-        installArchivingInForeground("17", ":");
+        installArchivingInForeground(":");
         archiveAfter(":"); // creates the archive
         archiveAfter("export QUORATE_AUTO_ARCHIVE=false QUORATE_JAVA_OPTS=");
         String usual = lastCall();
@@ -596,7 +611,7 @@ class LauncherTest {
 
     @Test
     void startsWithTheProgramsOfMacOs() throws IOException, InterruptedException {
-        java("new", "JAVA_VERSION=\"17\"\n", "echo \"$LC_ALL <$LD_LIBRARY_PATH> $*\"");
+        java("new", CURRENT, "echo \"$LC_ALL <$LD_LIBRARY_PATH> $*\"");
         standIn("uname", "echo Darwin");
         standIn("sysctl", "[ \"$*\" = '-n hw.memsize' ] && echo 629145600");
         standIn("java", "touch " + work + "/dialog");
@@ -617,10 +632,10 @@ class LauncherTest {
     void usesTheUnpackedRocksDbWithTheBundledJavaEvenIfMuslIsInstalled() throws IOException, InterruptedException {
         Files.createFile(work.resolve("ld-musl-x86_64.so.1"));
         replaceIn("prepare-jvm", "/lib/ld-musl-", work + "/ld-musl-");
-        java("own", "JAVA_VERSION=\"17\"\n", "echo \"$*\"");
+        java("own", CURRENT, "echo \"$*\"");
         assertThat(start("own", "own")).contains(" -Dquorate.rocksdb.library= ");
 
-        java("home/runtime", "JAVA_VERSION=\"25\"\n", "echo \"$*\"");
+        java("home/runtime", CURRENT, "echo \"$*\"");
         assertThat(start("own", "own")).contains(" -Dquorate.rocksdb.library=" + work.resolve("home/lib/native") + " ");
     }
 
@@ -639,10 +654,7 @@ class LauncherTest {
 
     @Test
     void replacesClosedDescriptorsAndADeletedDirectory() throws IOException, InterruptedException {
-        java(
-                "new",
-                "JAVA_VERSION=\"17\"\n",
-                "cat && echo out && echo err >&2 && [ -n \"$(pwd -P)\" ] && ! touch file && exit 7");
+        java("new", CURRENT, "cat && echo out && echo err >&2 && [ -n \"$(pwd -P)\" ] && ! touch file && exit 7");
 
         assertThat(startAfter("mkdir gone; cd gone; rmdir ../gone; exec <&- >&- 2>&-")
                         .exitCode())

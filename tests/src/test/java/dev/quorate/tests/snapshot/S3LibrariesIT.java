@@ -4,27 +4,32 @@ package dev.quorate.tests.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.tests.harness.Ports;
+import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerCommand;
 import dev.quorate.tests.harness.ServerProcess;
 import dev.quorate.tests.harness.TestPrograms;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The libraries of the adapter for buckets, as a part of the distribution. */
 class S3LibrariesIT {
-    /** The build records the classes that both programs load without a bucket. */
-    @Test
-    void loadsNoneOfTheirClassesWithoutABucket() throws IOException {
-        for (String program : List.of("quorated", "quoratectl")) {
-            assertThat(Files.readAllLines(TestPrograms.quorate().resolveSibling("../lib/" + program + ".classes")))
-                    .anyMatch(line -> line.startsWith("dev/quorate/"))
-                    .noneMatch(line -> line.matches("(software/amazon|com/exceptionfactory|dev/quorate/s3)/.*"));
-        }
+    /** A class-data archive has the classes that its program has loaded in a run without a bucket. */
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd", "etcdctl"})
+    void loadsNoneOfTheirClassesWithoutABucket(String launcher) throws IOException, InterruptedException {
+        Program listing = Program.run(
+                List.of(TestPrograms.quorate().resolveSibling(launcher).toString(), "--help"),
+                Map.of("QUORATE_JAVA_OPTS", "-XX:+PrintSharedArchiveAndExit"));
+
+        assertThat((listing.out() + listing.err()).lines())
+                .anyMatch(line -> line.contains(" dev.quorate."))
+                .noneMatch(line -> line.matches(".* (software.amazon|com.exceptionfactory|dev.quorate.s3)\\..*"));
     }
 
     @Test
