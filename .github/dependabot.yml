@@ -10,9 +10,6 @@ updates:
         update-types: ["version-update:semver-major"]
       # The console's build names the files inside these jars.
       - dependency-name: "org.webjars*"
-      # H2 stays on 2.4, because corruption is reported for 2.5.
-      - dependency-name: "com.h2database:*"
-        update-types: ["version-update:semver-major", "version-update:semver-minor"]
   - package-ecosystem: github-actions
     directory: /
     schedule:

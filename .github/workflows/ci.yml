@@ -28,21 +28,26 @@ jobs:
           - extended
     runs-on: ubuntu-24.04
     container:
-      image: golang:1.26-bookworm # dev/install-etcd takes etcd 3.4 from Debian 12
+      image: python:3.15-bookworm # dev/install-etcd takes etcd 3.4 from Debian 12
       options: --privileged # the fault tests create network namespaces and mounts
     timeout-minutes: 90
     env:
       ETCD_PEERS: /opt/etcd-peers
+      GOPATH: /go
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with: {node-version: 20}
-      - uses: actions/setup-java@v5 # for the packages: conda-forge's JDK cannot link a runtime. The last version is the default.
-        with: {distribution: temurin, java-version: "25\n17"}
-      - uses: mamba-org/setup-micromamba@v2 # for Java 25, SeaweedFS and age
-      - run: apt-get update && apt-get install -y openjdk-17-jdk maven python3-venv iproute2
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with: {distribution: temurin, java-version: 25}
+      - uses: actions/setup-go@v7
+        with: {go-version: '1.27', cache: false}
+      - uses: actions/setup-node@v7
+        with: {node-version: 26}
+      - uses: mamba-org/setup-micromamba@v3 # for Helm, PostgreSQL, SeaweedFS and age
+      - name: Put the wrapper's Maven on the PATH
+        run: ./mvnw -B -v | sed -n 's,^Maven home. \(.*\),\1/bin,p' >> "$GITHUB_PATH"
+      - run: apt-get update && apt-get install -y iproute2
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: |
             /opt/etcd-peers
@@ -50,14 +55,16 @@ jobs:
             /go/pkg/mod
           key: ci-${{ matrix.stages }}-${{ hashFiles('**/pom.xml', '**/go.sum', 'dev/install-etcd') }}
           restore-keys: ci-${{ matrix.stages }}-
-      - run: QUORATE_PACKAGE_JDK="$JAVA_HOME_25_X64" .ci/run ${{ matrix.stages }}
+      - run: .ci/run ${{ matrix.stages }}
   macos: # the commands of the README
     runs-on: macos-15
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 21, cache: maven}
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with: {distribution: temurin, java-version: 25, cache: maven}
+      - name: Put the wrapper's Maven on the PATH
+        run: ./mvnw -B -v | sed -n 's,^Maven home. \(.*\),\1/bin,p' >> "$GITHUB_PATH"
       - name: Run a server
         run: |
           ./quorated &
@@ -77,8 +84,8 @@ jobs:
     defaults:
       run: {shell: bash}
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 17, cache: maven}
-      - run: mvn -B -Dquick -pl core-api -am install
-      - run: mvn -B -pl support/files,library verify
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with: {distribution: temurin, java-version: 25, cache: maven}
+      - run: ./mvnw -B -Dquick -pl core-api -am install
+      - run: ./mvnw -B -pl support/files,library verify

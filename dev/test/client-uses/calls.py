@@ -118,7 +118,7 @@ def build_libraries() -> dict[str, list[str | Path]]:
     jars = BUILT / "classpath"
     if_changed("pom.xml", ["mvn", "-B", "-q", "-f", HERE, "dependency:build-classpath", f"-Dmdep.outputFile={jars}"])
     path = f"{BUILT}:{jars.read_text()}"
-    javac = ["javac", "--release=17", "-proc:none", "-Xlint:all", "-Werror"]
+    javac = ["javac", "-proc:none", "-Xlint:all", "-Werror"]
     if_changed("JetcdCalls.java", [*javac, "-cp", path, "-d", BUILT, HERE / "JetcdCalls.java"])
     return {
         "go": [BUILT / "go-calls"],

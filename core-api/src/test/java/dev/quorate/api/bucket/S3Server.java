@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * SeaweedFS on loopback, with the bucket {@code backups}. It starts in about three seconds, so a test class shares one.
+ * SeaweedFS on loopback, with the bucket {@code backups}. It starts in about 15 seconds, so a test class shares one.
  * While it runs, this JVM has its credentials as system properties. Other processes need {@link #environment}.
  */
 public final class S3Server implements AutoCloseable {
