@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Measures Quorate beside real etcd. It first builds both. Requires Linux, Python 3.10, Go 1.26, OpenSSL, a JDK, Maven.
+"""Measures Quorate beside real etcd. It first builds both. Requires Linux, Python 3.15, Go 1.27, OpenSSL, a JDK, Maven.
 
   dev/measure/benchmark --json page.json page                the rows of docs/performance.md; needs an idle machine
   dev/measure/benchmark --report page.json --write           writes them into that page and README.md

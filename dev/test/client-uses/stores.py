@@ -157,7 +157,7 @@ class Postgres:
     def start(self) -> None:
         self.run("start_postgres")
 
-    def follow(self, primary: "Postgres") -> None:
+    def follow(self, primary: Postgres) -> None:
         url = f"postgres://postgres:{self.password}@127.0.0.1:{primary.port}"
         self.run('crash_postgres; rm -r -- "${postgres_folder:?}/data"')
         self.run(f"postgres_run pg_basebackup -d {url} -D data --write-recovery-conf --checkpoint=fast --no-sync")
