@@ -369,23 +369,27 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
+        <!-- Not the enforcer, which itself fails on the Maven of Debian and Ubuntu, and then names the wrong version. -->
+        <artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version><inherited>false</inherited>
         <executions>
           <execution>
-            <id>tools</id><goals><goal>enforce</goal></goals>
+            <id>tools</id><phase>validate</phase><goals><goal>run</goal></goals>
             <configuration>
-              <rules>
-                <requireJavaVersion>
-                  <version>[25,)</version>
-                  <message>Quorate needs JDK 25 or later, but Maven runs on ${java.version}; set JAVA_HOME to a newer JDK.</message>
-                </requireJavaVersion>
-                <requireMavenVersion>
-                  <version>[3.10,)</version>
-                  <message>Quorate needs Maven 3.10 or later, but this is ${maven.version}; use ./mvnw in place of mvn.</message>
-                </requireMavenVersion>
-              </rules>
+              <target>
+                <fail message="Quorate needs JDK 25 or later, but Maven runs on ${java.version}; set JAVA_HOME to a newer JDK.">
+                  <condition><not><javaversion atleast="25"/></not></condition>
+                </fail>
+                <fail message="Quorate needs Maven 3.10 or later, but this is ${maven.version}; use ./mvnw in place of mvn.">
+                  <condition><matches string="${maven.version}" pattern="^3\.\d\."/></condition>
+                </fail>
+              </target>
             </configuration>
           </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
+        <executions>
           <execution>
             <id>environment</id><goals><goal>enforce</goal></goals>
             <configuration>

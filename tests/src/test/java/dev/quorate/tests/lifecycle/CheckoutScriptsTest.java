@@ -99,9 +99,8 @@ class CheckoutScriptsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            Quorate needs JDK 25 or later, but Maven runs on 24.0.2     | Quorate needs JDK 25 or later
-            Quorate needs Maven 3.10 or later, but this is 3.9.11       | Quorate needs Maven 3.10 or later
-            The plugin maven-enforcer-plugin requires Maven version 3.9 | Quorate needs Maven 3.10 or later
+            Failed to execute goal: Quorate needs JDK 25 or later, but Maven runs on 24.0.2 | Quorate needs JDK 25 or later
+            Failed to execute goal: Quorate needs Maven 3.10 or later, but this is 3.8.7    | Quorate needs Maven 3.10 or later
             """)
     void rejectsAnOldJavaOrMavenWithOneLine(String error, String expected) throws IOException, InterruptedException {
         Files.writeString(
