@@ -151,8 +151,8 @@
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>${vertx.version}</version></dependency>
       <!-- The console. checks/console/package.json names uPlot's version too. -->
-      <dependency><groupId>org.webjars.npm</groupId><artifactId>diff</artifactId><version>5.1.0</version></dependency>
-      <dependency><groupId>org.webjars.npm</groupId><artifactId>js-yaml</artifactId><version>4.3.1</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>diff</artifactId><version>8.0.4</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>js-yaml</artifactId><version>4.3.3</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>prismjs</artifactId><version>1.30.0</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></dependency>
 

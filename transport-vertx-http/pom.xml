@@ -11,6 +11,7 @@
     <module.name>dev.quorate.transport.http</module.name>
     <!-- Classes of Vert.x have annotations that are not on the class path -->
     <compiler.lint.off>,-classfile</compiler.lint.off>
+    <webjars>${project.build.directory}/webjars</webjars> <!-- the files that the console takes from them -->
   </properties>
 
   <dependencies>
@@ -46,7 +47,25 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource><directory>${webjars}</directory><targetPath>dev/quorate/transport/http/console</targetPath></resource>
+      <resource><directory>${maven.multiModuleProjectDirectory}</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
+    </resources>
     <plugins>
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- A file of an earlier build would hide that a new WebJar lacks it. -->
+            <id>console</id><phase>initialize</phase><goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets><fileset><directory>${webjars}</directory></fileset></filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
@@ -61,6 +80,32 @@
               </rules>
             </configuration>
           </execution>
+          <execution>
+            <!-- The unpacking ignores a pattern that matches no file. -->
+            <id>console</id><phase>process-resources</phase><goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireFilesExist>
+                  <message>A WebJar lacks a file of the console. Correct its pattern in transport-vertx-http/pom.xml.</message>
+                  <files>
+                    <file>${webjars}/diff.js</file>
+                    <file>${webjars}/base.js</file>
+                    <file>${webjars}/js-yaml.js</file>
+                    <file>${webjars}/prism-core.js</file>
+                    <file>${webjars}/prism-json.js</file>
+                    <file>${webjars}/prism-properties.js</file>
+                    <file>${webjars}/prism-yaml.js</file>
+                    <file>${webjars}/uplot.js</file>
+                    <file>${webjars}/uplot.css</file>
+                    <file>${webjars}/licenses/diff/LICENSE</file>
+                    <file>${webjars}/licenses/js-yaml/LICENSE</file>
+                    <file>${webjars}/licenses/prismjs/LICENSE</file>
+                    <file>${webjars}/licenses/uplot/LICENSE</file>
+                  </files>
+                </requireFilesExist>
+              </rules>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -71,14 +116,15 @@
                  dist/pom.xml and the NOTICE of addons/shaded list them too. -->
             <id>console</id><phase>generate-resources</phase><goals><goal>unpack</goal></goals>
             <configuration>
-              <outputDirectory>${project.build.outputDirectory}/dev/quorate/transport/http/console</outputDirectory>
-              <overWriteReleases>true</overWriteReleases> <!-- the plugin's markers do not notice another output folder -->
+              <outputDirectory>${webjars}</outputDirectory>
+              <overWriteReleases>true</overWriteReleases> <!-- the plugin's markers do not notice that the folder was emptied -->
               <artifactItems>
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId><artifactId>diff</artifactId>
-                  <includes>**/lib/index.mjs,**/LICENSE</includes>
+                  <includes>**/libesm/diff/array.js,**/libesm/diff/base.js,**/LICENSE</includes>
                   <fileMappers>
-                    <mapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper"><pattern>.*mjs</pattern><replacement>diff.js</replacement></mapper>
+                    <mapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper"><pattern>.*/array\.js</pattern><replacement>diff.js</replacement></mapper>
+                    <mapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper"><pattern>.*/base\.js</pattern><replacement>base.js</replacement></mapper> <!-- diff.js imports it -->
                     <mapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper"><pattern>.*/LICENSE</pattern><replacement>licenses/diff/LICENSE</replacement></mapper>
                   </fileMappers>
                 </artifactItem>

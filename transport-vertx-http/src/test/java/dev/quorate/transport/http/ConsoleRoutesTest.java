@@ -38,6 +38,7 @@ class ConsoleRoutesTest {
         "style.css, text/css; charset=utf-8, body",
         "icon.svg, image/svg+xml, <svg",
         "diff.js, text/javascript; charset=utf-8, diffArrays",
+        "base.js, text/javascript; charset=utf-8, class Diff",
         "js-yaml.js, text/javascript; charset=utf-8, loadAll",
         "prism-core.js, text/javascript; charset=utf-8, tokenize",
         "uplot.js, text/javascript; charset=utf-8, uPlot as default",
