@@ -94,7 +94,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.10</logback.version>
-    <micrometer.version>1.15.12</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.4</nullaway.version>
     <opentelemetry.version>1.68.0</opentelemetry.version> <!-- 1.69 lacks the sender for grpc-java -->
@@ -108,12 +108,11 @@
     <rocksdb.version>11.13.2</rocksdb.version> <!-- 11.14.0 frees no space when a view closes after a defragmentation -->
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
-    <spring-cloud.version>4.3.3</spring-cloud.version>
-    <shedlock.version>6.10.0</shedlock.version>
-    <spring-security.version>6.5.11</spring-security.version>
-    <spring-integration.version>6.5.10</spring-integration.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-cloud.version>5.1.1</spring-cloud.version>
+    <shedlock.version>7.12.0</shedlock.version>
+    <spring-security.version>7.2.1</spring-security.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
     <vertx.version>5.2.5</vertx.version>
 
     <javadoc.strict>true</javadoc.strict> <!-- whether a warning of javadoc is an error -->

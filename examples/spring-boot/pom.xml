@@ -8,7 +8,7 @@
   <description>A Spring Boot application whose instances share a scheduled job and elect a leader.</description>
 
   <properties>
-    <boot.version>4.2.0</boot.version> <!-- or 3.5.16 -->
+    <boot.version>4.2.1</boot.version>
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -27,7 +27,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-shaded</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-integration</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId></dependency>
-    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -37,10 +37,7 @@
       <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
       <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
       <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version></plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
-        <configuration><forceCreation>true</forceCreation></configuration> <!-- or the jar would keep the Boot of the last build -->
-      </plugin>
+      <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
       <plugin>
         <groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId><version>${boot.version}</version>
         <executions><execution><goals><goal>repackage</goal></goals></execution></executions>
@@ -50,7 +47,6 @@
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
-          <systemPropertyVariables><expected.boot>${boot.version}</expected.boot></systemPropertyVariables>
         </configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>

@@ -8,7 +8,7 @@
   <description>A Spring Boot application whose instances share a lock in their PostgreSQL database.</description>
 
   <properties>
-    <boot.version>4.2.0</boot.version> <!-- or 3.5.16 -->
+    <boot.version>4.2.1</boot.version>
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -33,10 +33,7 @@
       <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
       <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
       <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version></plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
-        <configuration><forceCreation>true</forceCreation></configuration> <!-- or the jar would keep the Boot of the last build -->
-      </plugin>
+      <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
       <plugin>
         <groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId><version>${boot.version}</version>
         <executions><execution><goals><goal>repackage</goal></goals></execution></executions>

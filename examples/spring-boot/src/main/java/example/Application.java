@@ -26,7 +26,7 @@ public class Application {
     }
 
     @Bean
-    LockRegistryLeaderInitiator election(LockRegistry locks) {
+    LockRegistryLeaderInitiator election(LockRegistry<?> locks) {
         return new LockRegistryLeaderInitiator(locks, new DefaultCandidate(instance, "coordinator"));
     }
 

@@ -13,10 +13,10 @@ import org.springframework.stereotype.Component;
 @Component
 class ReportJob {
     private final Quorate store;
-    private final LockRegistry locks;
+    private final LockRegistry<?> locks;
     private final String instance;
 
-    ReportJob(Quorate store, LockRegistry locks, @Value("${instance}") String instance) {
+    ReportJob(Quorate store, LockRegistry<?> locks, @Value("${instance}") String instance) {
         this.store = store;
         this.locks = locks;
         this.instance = instance;

@@ -54,7 +54,6 @@ class ApplicationIT {
         Process application = start("a", "--quorate.url=file:data");
         String actuator = awaitHealthy();
         await(() -> count("a ends its report") > 0 && count("a leads") > 0);
-        assertTrue(output().contains("(v" + System.getProperty("expected.boot") + ")"));
         assertTrue(get(actuator + "/metrics/etcd_server_has_leader").contains("\"value\":1.0"));
 
         running.remove(application);

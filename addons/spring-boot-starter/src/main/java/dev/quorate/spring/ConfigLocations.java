@@ -17,8 +17,7 @@ import org.springframework.core.env.PropertySource;
 
 /**
  * Marks the place of each import {@code quorate:} among the property sources. {@link ConfigStartup} reads the store
- * after Boot has loaded all files, because any of them may hold the URL or the password. This also avoids Boot's
- * bootstrap context, which has another package in each version.
+ * after Boot has loaded all files, because any of them may hold the URL or the password.
  */
 final class ConfigLocations
         implements ConfigDataLocationResolver<ConfigLocations.Import>, ConfigDataLoader<ConfigLocations.Import> {

@@ -9,6 +9,7 @@ import java.util.logging.Logger;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.builder.ParentContextApplicationContextInitializer;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
@@ -29,14 +30,26 @@ import org.springframework.core.Ordered;
 import org.springframework.core.SpringProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** Reads the imports of one application, and hands their store to the context, or closes it if the start fails. */
+/**
+ * Reads the imports of one application, and hands their store to the context, or closes it if the startup fails. It
+ * also rejects an older Spring Boot, so this class itself must load there.
+ */
 final class ConfigStartup implements ApplicationListener<SpringApplicationEvent>, Ordered {
     volatile ConfigEnvironment sources = new ConfigEnvironment();
+    private final String bootVersion;
     private final DeferredLog log = new DeferredLog();
     private @Nullable ImportedStore imported;
     private Consumer<ConfigurableEnvironment> processors = environment -> {};
     private boolean loaded;
     private boolean started;
+
+    ConfigStartup() {
+        this(SpringBootVersion.getVersion());
+    }
+
+    ConfigStartup(String bootVersion) {
+        this.bootVersion = bootVersion;
+    }
 
     /** After Boot has loaded the files, and before it configures logging. */
     @Override
@@ -49,6 +62,12 @@ final class ConfigStartup implements ApplicationListener<SpringApplicationEvent>
         if (event instanceof ApplicationStartingEvent) {
             sources = new ConfigEnvironment();
         } else if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
+            if (bootVersion.matches("[1-3]\\..*")) {
+                throw new QuorateSettingsException(
+                        "The Quorate starter needs Spring Boot 4, but this application runs on " + bootVersion,
+                        "Upgrade to Spring Boot 4, or replace the starter with quorate-server or quorate-client, and"
+                                + " declare a Quorate bean yourself.");
+            }
             imported = null;
             started = false;
             processors = new ConfigProcessors(prepared, log);

@@ -14,8 +14,8 @@ import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.context.ApplicationContext;
 
 /**
- * This application as a service instance. The web server's own types have a different package in each version of Boot,
- * so its address comes from properties. Its port is -1 until that server has started.
+ * This application as a service instance. Its address comes from properties, because the web server is optional. Its
+ * port is -1 until that server has started.
  */
 final class OwnInstance implements Registration {
     private final DiscoveryProperties properties;

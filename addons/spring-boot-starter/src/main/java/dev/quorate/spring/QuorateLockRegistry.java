@@ -13,7 +13,7 @@ import org.springframework.integration.support.locks.LockRegistry;
  * <p>The owner of a lost lock gets {@link HoldLostException} when it locks again. That is the heartbeat of
  * {@code LockRegistryLeaderInitiator}, which unlocks after an exception, but would not unlock after the result false.
  */
-final class QuorateLockRegistry implements LockRegistry {
+final class QuorateLockRegistry implements LockRegistry<Lock> {
     private final NamedLocks locks;
 
     QuorateLockRegistry(NamedLocks locks) {

@@ -7,6 +7,7 @@ import dev.quorate.Subscription;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -20,13 +21,15 @@ import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -41,10 +44,6 @@ import org.springframework.integration.support.locks.LockRegistry;
 @EnableConfigurationProperties(QuorateProperties.class)
 public final class QuorateServicesAutoConfiguration {
     private static final Log LOG = LogFactory.getLog(QuorateServicesAutoConfiguration.class);
-
-    /** Boot's own condition for this has a different package in each version. */
-    private static final String HEALTH_ENABLED =
-            "${management.health.quorate.enabled:${management.health.defaults.enabled:true}}";
 
     QuorateServicesAutoConfiguration() {}
 
@@ -120,7 +119,7 @@ public final class QuorateServicesAutoConfiguration {
         static class WithIntegration {
             @Bean
             @ConditionalOnMissingBean
-            LockRegistry quorateLockRegistry(Quorate store, QuorateProperties properties) {
+            LockRegistry<Lock> quorateLockRegistry(Quorate store, QuorateProperties properties) {
                 Duration limit = properties.lockMaxHoldTime();
                 return new QuorateLockRegistry(
                         limit == null
@@ -130,32 +129,15 @@ public final class QuorateServicesAutoConfiguration {
         }
 
         @Configuration(proxyBeanMethods = false)
-        @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
-        @ConditionalOnExpression(HEALTH_ENABLED)
-        static class WithHealthOfBoot3 {
-            @Bean
-            @ConditionalOnMissingBean(name = "quorateHealthIndicator")
-            org.springframework.boot.actuate.health.HealthIndicator quorateHealthIndicator(Quorate store) {
-                return () -> HealthProbe.problem(store)
-                        .map(problem -> org.springframework.boot.actuate.health.Health.down()
-                                .withDetail("error", problem))
-                        .orElseGet(org.springframework.boot.actuate.health.Health::up)
-                        .withDetails(HealthProbe.details(store))
-                        .build();
-            }
-        }
-
-        @Configuration(proxyBeanMethods = false)
         @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
-        @ConditionalOnExpression(HEALTH_ENABLED)
-        static class WithHealthOfBoot4 {
+        static class WithHealth {
             @Bean
+            @ConditionalOnEnabledHealthIndicator("quorate")
             @ConditionalOnMissingBean(name = "quorateHealthIndicator")
-            org.springframework.boot.health.contributor.HealthIndicator quorateHealthIndicator(Quorate store) {
+            HealthIndicator quorateHealthIndicator(Quorate store) {
                 return () -> HealthProbe.problem(store)
-                        .map(problem -> org.springframework.boot.health.contributor.Health.down()
-                                .withDetail("error", problem))
-                        .orElseGet(org.springframework.boot.health.contributor.Health::up)
+                        .map(problem -> Health.down().withDetail("error", problem))
+                        .orElseGet(Health::up)
                         .withDetails(HealthProbe.details(store))
                         .build();
             }

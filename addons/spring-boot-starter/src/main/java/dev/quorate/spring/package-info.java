@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * Auto-configuration for Spring Boot 3.5 and 4. Applications use the properties {@code quorate.*} and the beans. The
- * only type for them is {@link dev.quorate.spring.QuorateConfigChangedEvent}.
+ * Auto-configuration for Spring Boot 4. Applications use the properties {@code quorate.*} and the beans. The only type
+ * for them is {@link dev.quorate.spring.QuorateConfigChangedEvent}.
  *
  * <p>Starting points: {@link dev.quorate.spring.QuorateAutoConfiguration}, and {@code ConfigStartup} for imports.
  */

@@ -37,11 +37,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
@@ -53,7 +53,6 @@ import org.springframework.mock.env.MockEnvironment;
 
 class AutoConfigurationTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
-            .withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
             .withConfiguration(AutoConfigurations.of(
                     QuorateAutoConfiguration.class,
                     QuorateServicesAutoConfiguration.class,
@@ -177,7 +176,7 @@ class AutoConfigurationTest {
         inMemory.withPropertyValues("quorate.ttl=600", "quorate.lock-prefix=mine/")
                 .run(context -> {
                     Quorate store = context.getBean(Quorate.class);
-                    context.getBean(LockRegistry.class).executeLocked("job", () -> {
+                    context.getBean(QuorateLockRegistry.class).executeLocked("job", () -> {
                         String key = store.list("mine/job/")
                                 .findFirst()
                                 .orElseThrow()
@@ -215,10 +214,7 @@ class AutoConfigurationTest {
     @Test
     void needsNoOptionalLibrary() {
         inMemory.withClassLoader(new FilteredClassLoader(
-                        "io.micrometer",
-                        "org.springframework.integration",
-                        "org.springframework.boot.actuate",
-                        "org.springframework.boot.health"))
+                        "io.micrometer", "org.springframework.integration", "org.springframework.boot.health"))
                 .run(context -> assertThat(context)
                         .hasSingleBean(Quorate.class)
                         .doesNotHaveBean("quorateMetrics")
@@ -227,26 +223,14 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void isUpWithALeader() {
+    void isUpWithALeaderAndDownWhenClosed() {
         inMemory.run(context -> {
             HealthIndicator indicator = context.getBean(HealthIndicator.class);
-            Conditions.await(() -> indicator.health().getStatus().equals(Status.UP));
+            Conditions.await(
+                    () -> requireNonNull(indicator.health()).getStatus().equals(Status.UP));
+            context.getBean(Quorate.class).close();
+            assertThat(requireNonNull(indicator.health()).getStatus()).isEqualTo(Status.DOWN);
         });
-    }
-
-    @Test
-    void isUpAndThenDownWithTheHealthOfBoot4() {
-        inMemory.withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate"))
-                .run(context -> {
-                    var indicator = context.getBean(org.springframework.boot.health.contributor.HealthIndicator.class);
-                    Conditions.await(() -> requireNonNull(indicator.health())
-                            .getStatus()
-                            .getCode()
-                            .equals("UP"));
-                    context.getBean(Quorate.class).close();
-                    assertThat(requireNonNull(indicator.health()).getStatus().getCode())
-                            .isEqualTo("DOWN");
-                });
     }
 
     @Test
@@ -266,7 +250,8 @@ class AutoConfigurationTest {
                                     .timeLimit(Duration.ofDays(1))
                                     .open())
                     .run(context -> {
-                        var health = context.getBean(HealthIndicator.class).health();
+                        var health = requireNonNull(
+                                context.getBean(HealthIndicator.class).health());
                         assertThat(health.getStatus()).isEqualTo(Status.DOWN);
                         assertThat(health.getDetails()).containsKey("error");
                     });

@@ -30,13 +30,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.env.EnvironmentPostProcessor;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
@@ -378,6 +378,7 @@ class ConfigComparisonTest {
             context.getBean(Quorate.class).put("shop/scoped.size", "many");
             Conditions.await(() -> !events.isEmpty() || rejections(output).count() == 1);
             assertThat(events).isEmpty();
+            assertThat(Resource.OPENED).hasValue(opened); // only Spring Cloud's rebinding creates another
             context.getBean(Quorate.class)
                     .txn()
                     .then(Txn.put("shop/injected.value", "new"), Txn.put("shop/scoped.size", "2"))
@@ -385,7 +386,6 @@ class ConfigComparisonTest {
             assertThat(events.take()).containsExactly("injected.value", "scoped.size");
             assertThat(context.getBean(Injected.class).value).isEqualTo("new");
             assertThat(context.getBean(Scoped.class).getSize()).isEqualTo(2);
-            assertThat(Resource.OPENED).hasValue(opened);
         }
     }
 

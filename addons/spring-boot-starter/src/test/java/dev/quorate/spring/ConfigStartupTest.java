@@ -14,6 +14,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -51,6 +53,16 @@ class ConfigStartupTest {
     private SpringApplicationBuilder application() {
         return new SpringApplicationBuilder(Plain.class)
                 .properties("spring.main.banner-mode=off", "quorate.time-limit=5m", "quorate.url=" + url());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2.7.18", "3.5.16"})
+    void rejectsAnOlderSpringBoot(String version, CapturedOutput output) {
+        SpringApplication application = application().build();
+        application.addListeners(new ConfigStartup(version));
+
+        assertThat(catchThrowable(() -> application.run().close())).isInstanceOf(QuorateSettingsException.class);
+        assertThat(output.getAll()).contains("needs Spring Boot 4, but this application runs on " + version);
     }
 
     /** Starts the application, which must fail, and returns the argument that its output recommends. */

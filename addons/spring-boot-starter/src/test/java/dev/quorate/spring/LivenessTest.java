@@ -32,13 +32,11 @@ import org.springframework.boot.autoconfigure.availability.ApplicationAvailabili
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.cglib.proxy.Enhancer;
 import org.springframework.cglib.proxy.InvocationHandler;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.core.io.DefaultResourceLoader;
 
 /** The member fails when it reports the duration of an apply. */
 @Tag("slow")
@@ -74,7 +72,6 @@ class LivenessTest {
     private static SpringApplicationBuilder application() {
         return new SpringApplicationBuilder(
                         ApplicationAvailabilityAutoConfiguration.class, QuorateServicesAutoConfiguration.class)
-                .resourceLoader(new DefaultResourceLoader(new FilteredClassLoader("org.springframework.boot.health")))
                 .web(WebApplicationType.NONE);
     }
 

@@ -7,9 +7,8 @@ import dev.quorate.Quorate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Qualifier;
-import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -22,7 +21,6 @@ class SecondBeanTest {
     private static final String NO_DEFAULT = "@Bean(defaultCandidate = false)";
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
-            .withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
             .withConfiguration(
                     AutoConfigurations.of(QuorateAutoConfiguration.class, QuorateServicesAutoConfiguration.class));
     private final ApplicationContextRunner inMemory = runner.withPropertyValues("quorate.url=mem:");
