@@ -2,6 +2,7 @@
 package dev.quorate.spring;
 
 import static dev.quorate.spring.ConfigFollower.guarded;
+import static dev.quorate.spring.ConfigFollower.passes;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,16 +12,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanUtils;
+import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.annotation.AutowiredAnnotationBeanPostProcessor;
 import org.springframework.beans.factory.annotation.InitDestroyAnnotationBeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
+import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -61,7 +66,7 @@ final class ConfigBeans {
     }
 
     /** Changes the environment and the beans, or restores them and throws {@link ConfigRejection}. */
-    void change(ConfigEnvironment.State next, boolean retry) {
+    void change(ConfigEnvironment.State next, ConfigDeletions deletions, boolean retry) {
         ConfigEnvironment.State former = sources.current;
         List<Trial> trials = trials(retry);
         List<String> scoped = Arrays.stream(factory.getBeanDefinitionNames())
@@ -78,7 +83,8 @@ final class ConfigBeans {
                 attempt(trial);
             }
             for (var rebinder : context.getBeanProvider(ConfigurationPropertiesRebinder.class)) {
-                rebinder.getBeanNames().forEach(name -> live(name, retry, () -> rebind(rebinder, name, changed, undo)));
+                rebinder.getBeanNames()
+                        .forEach(name -> live(name, retry, () -> rebind(rebinder, name, changed, deletions, undo)));
             }
             if (!scoped.isEmpty()) {
                 context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::destroy);
@@ -165,9 +171,8 @@ final class ConfigBeans {
         return instance;
     }
 
-    /** Omits the post-processors that may register a bean. Spring Cloud 5.1 would rebind the trial instead of it. */
-    private DefaultListableBeanFactory scratchFactory() {
-        var scratch = new DefaultListableBeanFactory(factory);
+    /** Omits the post-processors that may register a bean. Spring Cloud would rebind the trial instead of it. */
+    private DefaultListableBeanFactory scratchFactory(DefaultListableBeanFactory scratch) {
         scratch.copyConfigurationFrom(factory);
         scratch.addEmbeddedValueResolver(factory::resolveEmbeddedValue);
         scratch.getBeanPostProcessors()
@@ -180,23 +185,58 @@ final class ConfigBeans {
 
     /** Creates and destroys a second instance of any bean. Its parameters get the instances of the other trials. */
     private void createCopy(String name, Map<String, Object> instances) {
-        var copies = scratchFactory();
+        var copies = scratchFactory(new DefaultListableBeanFactory(factory));
         instances.keySet().stream()
                 .filter(other -> !other.equals(name) && factory.isSingleton(other))
                 .forEach(other -> copies.registerSingleton(other, instances.get(other)));
         var scope = new GenericScope();
         copies.registerScope(SCOPE, scope);
-        var definition = ((AbstractBeanDefinition) factory.getMergedBeanDefinition(name)).cloneBeanDefinition();
-        copies.registerBeanDefinition(name, definition);
-        copies.getBean(name);
+        create(name, copies);
         scope.destroy();
         copies.destroySingletons();
+    }
+
+    private Object create(String name, DefaultListableBeanFactory scratch) {
+        var definition = ((AbstractBeanDefinition) factory.getMergedBeanDefinition(name)).cloneBeanDefinition();
+        scratch.registerBeanDefinition(name, definition);
+        return scratch.getBean(name);
+    }
+
+    /** Returns a new instance of a bean that is bound but not initialized, or null if none can be created safely. */
+    private @Nullable Object template(String name, Object bean) {
+        var constructors = bean.getClass().getDeclaredConstructors();
+        Object instance;
+        try {
+            if (constructors.length == 1 && constructors[0].getParameterCount() == 0) {
+                instance = BeanUtils.instantiateClass(bean.getClass()); // as Spring Cloud does in each rebinding
+                factory.autowireBean(instance);
+            } else if (bean instanceof AutoCloseable) {
+                return null; // a new instance may open a resource
+            } else {
+                instance = create(name, scratchFactory(new DefaultListableBeanFactory(factory) {
+                    @Override
+                    protected Object initializeBean(String own, Object copy, @Nullable RootBeanDefinition definition) {
+                        return copy;
+                    }
+                }));
+            }
+        } catch (BeansException _) {
+            return null;
+        }
+        return isSame(instance, bean) ? null : bound(instance, name);
+    }
+
+    /** A factory method may always return the same object. */
+    @SuppressWarnings("ReferenceEquality") // equal instances are fine
+    private static boolean isSame(Object instance, Object bean) {
+        return instance == bean;
     }
 
     private void rebind(
             ConfigurationPropertiesRebinder rebinder,
             String name,
             Set<ConfigurationPropertyName> changed,
+            ConfigDeletions deletions,
             List<Runnable> undo) {
         if (!factory.containsBean(name) || !factory.isSingleton(name)) {
             return;
@@ -210,7 +250,7 @@ final class ConfigBeans {
         ConfigSnapshot snapshot = new ConfigSnapshot(changed);
         if (properties != null) {
             String prefix = properties.getAnnotation().prefix();
-            var unused = passes(
+            var _ = passes(
                     () -> Binder.get(context.getEnvironment()).bind(prefix, Bindable.ofInstance(target), snapshot));
         }
         int position = undo.size();
@@ -218,6 +258,10 @@ final class ConfigBeans {
             snapshot.restore();
             rebinder.rebind(name);
         });
+        if (properties != null && properties.asBindTarget().getBindMethod() != BindMethod.VALUE_OBJECT) {
+            String prefix = properties.getAnnotation().prefix();
+            deletions.reset(name, prefix, target, deletions.concern(prefix) ? template(name, target) : null);
+        }
         rebinder.rebind(name);
         undo.add(position, () -> factory.destroyBean(target)); // while its fields hold what the new values opened
     }
@@ -248,15 +292,6 @@ final class ConfigBeans {
             if (!(NestedExceptionUtils.getMostSpecificCause(e) instanceof NullPointerException)) {
                 throw ConfigRejection.byBean(trial.bean, e, true);
             }
-        }
-    }
-
-    private static boolean passes(Runnable step) {
-        try {
-            step.run();
-            return true;
-        } catch (RuntimeException | Error e) {
-            return false;
         }
     }
 }

@@ -53,6 +53,15 @@ final class ConfigEnvironment {
             }));
             return names;
         }
+
+        /** Returns the stored and derived properties that a source has lost. */
+        Set<String> deleted(State former) {
+            Set<String> names = new HashSet<>();
+            former.results.forEach((source, values) -> values.keySet().stream()
+                    .filter(name -> !results.getOrDefault(source, Map.of()).containsKey(name))
+                    .forEach(names::add));
+            return names;
+        }
     }
 
     /** Called before the post-processors run, at startup and in each refresh by Spring Cloud. */

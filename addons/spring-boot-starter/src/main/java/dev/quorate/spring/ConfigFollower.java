@@ -201,18 +201,38 @@ final class ConfigFollower implements SmartLifecycle {
         } catch (RuntimeException | Error e) {
             throw ConfigRejection.byProcessor(e);
         }
+        var deletions = new ConfigDeletions(context, state.deleted(sources.current));
         if (beans == null) {
             sources.show(state, environment);
         } else {
-            beans.change(state, waited > 0);
+            beans.change(state, deletions, waited > 0);
         }
         LOG.info("The configuration has changed: " + oneLine(names));
+        guarded("A deleted log level could not be reset", deletions::resetLogLevels);
+        guarded("The beans could not be searched for deleted properties", () -> warnOf(deletions.unreached()));
         if (beans != null) {
             beans.publish(names);
         }
         guarded(
                 "A listener of the changed configuration has failed",
                 () -> context.publishEvent(new QuorateConfigChangedEvent(context, names)));
+    }
+
+    private static void warnOf(Set<String> unreached) {
+        if (!unreached.isEmpty()) {
+            LOG.warn("These beans keep their old values of deleted properties until the application restarts: "
+                    + oneLine(unreached) + ". To refresh such a bean, add spring-cloud-context, and use @RefreshScope"
+                    + " or @ConfigurationProperties with getters and setters");
+        }
+    }
+
+    static boolean passes(Runnable step) {
+        try {
+            step.run();
+            return true;
+        } catch (RuntimeException | Error _) {
+            return false;
+        }
     }
 
     static void guarded(String failure, Runnable step) {

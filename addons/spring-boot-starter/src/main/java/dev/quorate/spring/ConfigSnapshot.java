@@ -39,9 +39,11 @@ final class ConfigSnapshot implements BindHandler {
         var getter = target.getValue();
         Object value = getter != null && (nested || single) ? getter.get() : null;
         if (value instanceof Map<?, ?> map) {
-            saveEntries(map);
+            Map<?, ?> copy = new LinkedHashMap<>(map);
+            saved.add(() -> copyContents(copy, map));
         } else if (value instanceof Collection<?> collection) {
-            saveElements(collection);
+            List<?> copy = new ArrayList<>(collection);
+            saved.add(() -> copyContents(copy, collection));
         } else if (value != null && nested && !value.getClass().isArray()) {
             if (changed.stream().anyMatch(name::isAncestorOf)) { // fields also hold state, such as a pool's counters
                 saveFields(value);
@@ -51,24 +53,23 @@ final class ConfigSnapshot implements BindHandler {
         return null;
     }
 
-    private <K, V> void saveEntries(Map<K, V> map) {
-        Map<K, V> copy = new LinkedHashMap<>(map);
-        saved.add(() -> {
-            if (!copy.equals(map)) { // an unchanged one may be immutable
-                map.keySet().retainAll(copy.keySet());
-                map.putAll(copy);
+    /** Makes a map or a collection hold the contents of another. Leaves an equal one alone, which may be immutable. */
+    @SuppressWarnings("unchecked") // both belong to the same property
+    static void copyContents(Object from, Object to) {
+        if (to instanceof Map<?, ?> map) {
+            var entries = (Map<Object, Object>) from;
+            if (!entries.equals(map)) {
+                map.keySet().retainAll(entries.keySet());
+                ((Map<Object, Object>) map).putAll(entries);
             }
-        });
-    }
-
-    private <E> void saveElements(Collection<E> collection) {
-        List<E> copy = new ArrayList<>(collection);
-        saved.add(() -> {
-            if (!copy.equals(new ArrayList<>(collection))) {
+        } else {
+            var collection = (Collection<Object>) to;
+            List<Object> elements = new ArrayList<>((Collection<?>) from);
+            if (!elements.equals(new ArrayList<>(collection))) {
                 collection.clear();
-                collection.addAll(copy);
+                collection.addAll(elements);
             }
-        });
+        }
     }
 
     private void saveFields(Object owner) {

@@ -1,0 +1,239 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.spring;
+
+import static dev.quorate.spring.ConfigFollower.passes;
+
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggerGroups;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * The properties that one change deletes. Binding only ever adds values, and Spring Cloud resets neither a log level,
+ * nor a property without a getter, nor a bean that has a constructor with parameters. This class resets those, and
+ * finds the beans that a deletion cannot reach. Not thread-safe.
+ */
+final class ConfigDeletions {
+    private static final String LEVEL = "logging.level.";
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:${}]+)");
+
+    private final ConfigurableApplicationContext context;
+    private final Map<String, Optional<Object>> formerValues = new HashMap<>();
+    private final Set<String> rebound = new HashSet<>(); // the beans that have lost all deleted values
+
+    /** Must be called while the environment still has the deleted properties. */
+    ConfigDeletions(ConfigurableApplicationContext context, Set<String> names) {
+        this.context = context;
+        names.forEach(name -> formerValues.put(name, value(name)));
+    }
+
+    private Optional<Object> value(String name) {
+        for (var source : ConfigurationPropertySources.get(context.getEnvironment())) {
+            var property = source.getConfigurationProperty(parse(name));
+            if (property != null) {
+                return Optional.of(property.getValue());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Omits the properties whose value stays the same, because another source defines them too. */
+    private Stream<String> names() {
+        return formerValues.keySet().stream().filter(name -> !value(name).equals(formerValues.get(name)));
+    }
+
+    private static ConfigurationPropertyName parse(String name) {
+        return ConfigurationPropertyName.adapt(name, '.');
+    }
+
+    /** Returns whether a deleted property has this prefix. */
+    boolean concern(String prefix) {
+        return names().map(ConfigDeletions::parse).anyMatch(parse(prefix)::isAncestorOf);
+    }
+
+    /** Called for each bean that is rebound. The template is a new, bound instance, if the bean needs and has one. */
+    void reset(String bean, String prefix, Object live, @Nullable Object template) {
+        var root = parse(prefix);
+        boolean complete = true;
+        for (var name :
+                names().map(ConfigDeletions::parse).filter(root::isAncestorOf).toList()) {
+            complete &= template != null && copy(template, live, name.subName(root.getNumberOfElements()));
+        }
+        if (complete) {
+            rebound.add(bean);
+        }
+    }
+
+    /** Returns whether the live object now has the template's value at the path, or has no such property. */
+    private static boolean copy(Object template, Object live, ConfigurationPropertyName path) {
+        if (live instanceof Map<?, ?> || live instanceof Collection<?>) {
+            return passes(() -> ConfigSnapshot.copyContents(template, live));
+        } else if (path.isEmpty() || live.getClass().isArray()) {
+            return false;
+        }
+        Property property = Property.of(live.getClass(), path);
+        if (property.getter == null && (property.setter == null || property.field == null)) {
+            return property.setter == null && !live.getClass().isRecord();
+        }
+        try {
+            Object wanted = property.get(template);
+            if (property.setter != null && !Objects.deepEquals(property.get(live), wanted)) {
+                Method setter = property.setter; // it may reject the default, or only add to a map
+                var _ = passes(() -> ReflectionUtils.invokeMethod(setter, live, new @Nullable Object[] {wanted}));
+            }
+            Object current = property.get(live);
+            if (Objects.deepEquals(current, wanted)
+                    || (current != null && wanted != null && copy(wanted, current, path.subName(1)))) {
+                return true;
+            } else if (property.setter == null || property.field == null) {
+                return false;
+            }
+            property.field.set(live, property.field.get(template));
+            return true;
+        } catch (IllegalAccessException | RuntimeException _) {
+            return false;
+        }
+    }
+
+    /** The accessible members of a class that belong to one property. */
+    private record Property(
+            @Nullable Method getter,
+            @Nullable Method setter,
+            @Nullable Field field) {
+        static Property of(Class<?> type, ConfigurationPropertyName path) {
+            String name = path.getElement(0, ConfigurationPropertyName.Form.UNIFORM);
+            List<Field> fields = new ArrayList<>();
+            ReflectionUtils.doWithFields(
+                    type, fields::add, field -> is(field.getName(), name) && field.trySetAccessible());
+            Method getter = method(type, "get" + name, 0);
+            return new Property(
+                    getter == null ? method(type, "is" + name, 0) : getter,
+                    method(type, "set" + name, 1),
+                    fields.isEmpty() ? null : fields.getFirst());
+        }
+
+        private static @Nullable Method method(Class<?> type, String name, int parameters) {
+            return Stream.of(ReflectionUtils.getUniqueDeclaredMethods(type))
+                    .filter(method -> method.getParameterCount() == parameters && is(method.getName(), name))
+                    .filter(method -> !Modifier.isPrivate(method.getModifiers()) && method.trySetAccessible())
+                    .findFirst()
+                    .orElse(null);
+        }
+
+        private static boolean is(String member, String name) {
+            return member.replace("_", "").equalsIgnoreCase(name);
+        }
+
+        @Nullable
+        Object get(Object owner) {
+            return getter != null
+                    ? ReflectionUtils.invokeMethod(getter, owner)
+                    : ReflectionUtils.getField(Objects.requireNonNull(field), owner);
+        }
+    }
+
+    /** Gives each logger whose level was deleted the level of another source, or else the level of its parent. */
+    void resetLogLevels() {
+        for (String name : names().filter(name -> name.startsWith(LEVEL)).toList()) {
+            String logger = name.substring(LEVEL.length());
+            boolean root = logger.equalsIgnoreCase(LoggingSystem.ROOT_LOGGER_NAME);
+            LogLevel level = Binder.get(context.getEnvironment())
+                    .bind(parse(name).toString(), LogLevel.class)
+                    .orElse(root ? LogLevel.INFO : null);
+            for (LoggingSystem logging : context.getBeanProvider(LoggingSystem.class)) {
+                logging.setLogLevel(root ? null : logger, level);
+                context.getBeanProvider(LoggerGroups.class).stream()
+                        .map(groups -> groups.get(logger))
+                        .filter(Objects::nonNull)
+                        .forEach(group -> group.configureLogLevel(level, logging::setLogLevel));
+            }
+        }
+    }
+
+    /** Returns the singletons that use a deleted property and have not lost it, each as "PROPERTY in BEAN". */
+    SortedSet<String> unreached() {
+        SortedSet<String> found = new TreeSet<>();
+        List<String> names = names().toList();
+        var factory = context.getBeanFactory();
+        for (String bean : names.isEmpty() ? new String[0] : factory.getSingletonNames()) {
+            Object instance = factory.getSingleton(bean);
+            if (instance == null || !factory.containsBeanDefinition(bean)) {
+                continue;
+            }
+            Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(instance));
+            var properties = rebound.contains(bean) ? null : ConfigurationPropertiesBean.get(context, instance, bean);
+            List<ConfigurationPropertyName> injected = injected(bean, type);
+            for (String name : names) {
+                if (injected.contains(parse(name))
+                        || (properties != null
+                                && binds(type, parse(properties.getAnnotation().prefix()), parse(name)))) {
+                    found.add(name + " in " + bean);
+                }
+            }
+        }
+        return found;
+    }
+
+    private static boolean binds(Class<?> type, ConfigurationPropertyName prefix, ConfigurationPropertyName name) {
+        return prefix.isAncestorOf(name)
+                && (Map.class.isAssignableFrom(type)
+                        || Collection.class.isAssignableFrom(type)
+                        || !Property.of(type, name.subName(prefix.getNumberOfElements()))
+                                .equals(new Property(null, null, null)));
+    }
+
+    /** Returns the properties that a bean has got through {@link Value}, and does not get again. */
+    private List<ConfigurationPropertyName> injected(String bean, Class<?> type) {
+        List<AnnotatedElement> places = new ArrayList<>(List.of(type.getDeclaredConstructors()));
+        if (context.getBeanFactory().getMergedBeanDefinition(bean) instanceof RootBeanDefinition definition
+                && definition.getResolvedFactoryMethod() instanceof Method factoryMethod) {
+            places.add(factoryMethod);
+        }
+        if (!rebound.contains(bean)) {
+            ReflectionUtils.doWithFields(type, places::add);
+            ReflectionUtils.doWithMethods(
+                    type,
+                    places::add,
+                    method -> AnnotatedElementUtils.hasAnnotation(method, Value.class)
+                            || AnnotatedElementUtils.hasAnnotation(method, Autowired.class));
+        }
+        return places.stream()
+                .flatMap(place -> place instanceof Executable callable
+                        ? Stream.concat(Stream.of(place), Stream.of(callable.getParameters()))
+                        : Stream.of(place))
+                .flatMap(place -> Stream.ofNullable(AnnotatedElementUtils.getMergedAnnotation(place, Value.class)))
+                .flatMap(value -> PLACEHOLDER.matcher(value.value()).results())
+                .map(match -> parse(match.group(1)))
+                .toList();
+    }
+}
