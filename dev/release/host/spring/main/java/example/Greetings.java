@@ -54,7 +54,7 @@ class Greetings implements BindableService, AutoCloseable {
                 .build();
     }
 
-    /** On the MVStore of another version, H2 2.3 fails in the first shutdown, and H2 2.5 in the second. */
+    /** On the MVStore of another version, H2 fails in one of these two shutdowns. */
     @Override
     public void close() throws SQLException {
         database.createStatement().execute("shutdown compact");
