@@ -186,9 +186,11 @@ final class ConfigBeans {
     /** Creates and destroys a second instance of any bean. Its parameters get the instances of the other trials. */
     private void createCopy(String name, Map<String, Object> instances) {
         var copies = scratchFactory(new DefaultListableBeanFactory(factory));
-        instances.keySet().stream()
-                .filter(other -> !other.equals(name) && factory.isSingleton(other))
-                .forEach(other -> copies.registerSingleton(other, instances.get(other)));
+        instances.forEach((other, instance) -> {
+            if (!other.equals(name) && factory.isSingleton(other)) {
+                copies.registerSingleton(other, instance);
+            }
+        });
         var scope = new GenericScope();
         copies.registerScope(SCOPE, scope);
         create(name, copies);

@@ -215,9 +215,8 @@ final class ConfigDeletions {
     /** Returns the properties that a bean has got through {@link Value}, and does not get again. */
     private List<ConfigurationPropertyName> injected(String bean, Class<?> type) {
         List<AnnotatedElement> places = new ArrayList<>(List.of(type.getDeclaredConstructors()));
-        if (context.getBeanFactory().getMergedBeanDefinition(bean) instanceof RootBeanDefinition definition
-                && definition.getResolvedFactoryMethod() instanceof Method factoryMethod) {
-            places.add(factoryMethod);
+        if (context.getBeanFactory().getMergedBeanDefinition(bean) instanceof RootBeanDefinition definition) {
+            Optional.ofNullable(definition.getResolvedFactoryMethod()).ifPresent(places::add);
         }
         if (!rebound.contains(bean)) {
             ReflectionUtils.doWithFields(type, places::add);

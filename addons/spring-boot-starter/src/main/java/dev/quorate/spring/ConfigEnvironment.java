@@ -157,7 +157,7 @@ final class ConfigEnvironment {
 
     private static List<PropertySource<?>> lowestFirst(ConfigurableEnvironment environment) {
         List<PropertySource<?>> sources = new ArrayList<>();
-        environment.getPropertySources().forEach(source -> sources.add(0, source));
+        environment.getPropertySources().forEach(source -> sources.addFirst(source));
         sources.removeIf(ConfigurationPropertySources::isAttachedConfigurationPropertySource);
         return sources;
     }
@@ -201,7 +201,7 @@ final class ConfigEnvironment {
                 properties = values;
                 return outer != null;
             }
-            var unused = outer.getProperty(probe); // a cache now holds the old version
+            var _ = outer.getProperty(probe); // a cache now holds the old version
             String next = Long.toString(version.incrementAndGet());
             properties = values;
             return next.equals(outer.getProperty(probe));

@@ -109,7 +109,7 @@ final class ConfigPrefix {
                 changed.run();
             });
             startWith(opened.snapshot());
-            var unused = opened.ended().whenComplete((closed, failure) -> {
+            var _ = opened.ended().whenComplete((closed, failure) -> {
                 Throwable cause = failure == null ? null : failure.getCause();
                 end = Objects.requireNonNullElse(
                         cause == null ? "the store is closed" : cause.getMessage(), "its view has ended");
@@ -288,7 +288,7 @@ final class ConfigPrefix {
         List<MapPropertySource> sources = new ArrayList<>();
         Map<String, Object> values = new LinkedHashMap<>();
         with(revisions).entrySet().stream()
-                .sorted(Comparator.comparing((Map.Entry<String, Parsed> key) -> rank(key.getKey(), environment))
+                .sorted(Comparator.comparingInt((Map.Entry<String, Parsed> key) -> rank(key.getKey(), environment))
                         .thenComparing(Map.Entry::getKey))
                 .forEach(key -> {
                     if (ConfigText.extension(key.getKey()).isEmpty()) {

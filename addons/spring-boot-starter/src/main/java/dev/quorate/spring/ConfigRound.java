@@ -56,7 +56,7 @@ final class ConfigRound {
                 .flatMap(first -> pending.tailSet(first + 1).stream().map(second -> Set.of(first, second)));
         List<Set<Long>> candidates = Stream.concat(revisions.stream().map(left -> without(List.of(left))), pairs)
                 .toList();
-        var unused = candidates.stream().anyMatch(this::attempt);
+        var _ = candidates.stream().anyMatch(this::attempt);
     }
 
     private void bisect(List<Long> revisions) {

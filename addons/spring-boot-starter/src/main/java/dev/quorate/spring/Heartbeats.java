@@ -40,7 +40,7 @@ final class Heartbeats {
         if (thread.equals(Thread.currentThread())) {
             ended.complete(true);
         }
-        var unused = ended.thenRun(done);
+        var _ = ended.thenRun(done);
     }
 
     private void run(Runnable publish) {

@@ -119,10 +119,10 @@ final class ImportedStore {
             List<ConfigPrefix> own =
                     prefixes.stream().filter(each -> each.place.equals(place)).toList();
             if (own.stream().allMatch(each -> each.isOpen() && each.isEmpty())) {
-                String problem = "the store has no key at " + own.get(0).prefix;
+                String problem = "the store has no key at " + own.getFirst().prefix;
                 if (!place.optional && !mayBeEmpty) {
                     throw failure(
-                            own.get(0),
+                            own.getFirst(),
                             problem,
                             "Correct the prefix, store a key there, or write optional: before the import. To start"
                                     + " without a key once, add --spring.config.on-not-found=ignore");

@@ -122,7 +122,7 @@ final class JdbcSettings {
         if (!options().equals(other.options())) {
             names.add("the role or options");
         }
-        return names;
+        return List.copyOf(names);
     }
 
     private List<String> differences(JdbcSettings other, Pattern names) {

@@ -69,7 +69,7 @@ final class QuorateDiscoveryClient implements DiscoveryClient, SmartLifecycle, A
         View opened = store.view(prefix, this::changed);
         view = opened;
         // A view outlasts outages. If it fails, the library logs why, and the next lookup opens another.
-        var unused = opened.ended().whenComplete((closed, failure) -> forget(failure != null));
+        var _ = opened.ended().whenComplete((closed, failure) -> forget(failure != null));
         return opened;
     }
 

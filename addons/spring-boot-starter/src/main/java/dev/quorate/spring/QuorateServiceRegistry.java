@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -63,7 +64,7 @@ final class QuorateServiceRegistry
                 .filter(offer -> offer.getValue().registration.equals(registration))
                 .map(Map.Entry::getKey)
                 .toList();
-        return names.isEmpty() || names.contains(current) ? current : names.get(0);
+        return names.isEmpty() || names.contains(current) ? current : names.getFirst();
     }
 
     /** Sets a callback that runs once, when the application's own key exists. */
@@ -87,7 +88,8 @@ final class QuorateServiceRegistry
     }
 
     @Override
-    public void register(Registration registration) {
+    public void register(@Nullable Registration registration) {
+        Objects.requireNonNull(registration, "registration");
         String value = ServiceAddress.value(registration);
         String name = ServiceAddress.key(registration);
         synchronized (this) {
@@ -101,7 +103,8 @@ final class QuorateServiceRegistry
     }
 
     @Override
-    public void deregister(Registration registration) {
+    public void deregister(@Nullable Registration registration) {
+        Objects.requireNonNull(registration, "registration");
         remove(registration, ServiceAddress.key(registration));
     }
 

@@ -94,8 +94,7 @@ public final class QuorateServicesAutoConfiguration {
                     Stream.of(beans.getSingletonNames()).forEach(name -> observe(beans.getSingleton(name)));
                     next = beans.getParentBeanFactory();
                 }
-                var unused =
-                        broken.thenAccept(why -> AvailabilityChangeEvent.publish(context, why, LivenessState.BROKEN));
+                var _ = broken.thenAccept(why -> AvailabilityChangeEvent.publish(context, why, LivenessState.BROKEN));
             }
         }
 

@@ -24,7 +24,7 @@ final class Retries {
         timer.setKeepAliveTime(millis, TimeUnit.MILLISECONDS);
         timer.allowCoreThreadTimeOut(true);
         return task -> {
-            var unused = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
         };
     }
 

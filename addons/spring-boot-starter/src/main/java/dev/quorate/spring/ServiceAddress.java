@@ -84,7 +84,7 @@ final class ServiceAddress {
                     Integer.parseInt(address.group(3)),
                     "https".equals(address.group(1)),
                     metadata);
-            var unused = instance.getUri(); // rejects an invalid IPv6 address
+            var _ = instance.getUri(); // rejects an invalid IPv6 address
             return Optional.of(instance);
         } catch (IllegalArgumentException e) {
             return Optional.empty();

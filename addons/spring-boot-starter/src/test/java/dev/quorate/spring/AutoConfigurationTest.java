@@ -74,7 +74,7 @@ class AutoConfigurationTest {
             """)
     void explainsWrongProperties(String properties, String explanation) {
         runner.withPropertyValues(properties.split(" ")).run(context -> {
-            FailureAnalysis analysis = new QuorateFailureAnalyzer().analyze(context.getStartupFailure());
+            FailureAnalysis analysis = Failures.analysis(context.getStartupFailure());
             assertThat(analysis.getDescription()).contains(explanation).doesNotContain("secret");
             assertThat(analysis.getAction()).contains("quorate.url", "mem:");
         });
@@ -262,14 +262,15 @@ class AutoConfigurationTest {
     void listsTheProblemsOfAnEmbeddedMemberInTheHealthDetails() {
         inMemory.run(context -> {
             HealthIndicator indicator = context.getBean(HealthIndicator.class);
-            assertThat(indicator.health().getDetails()).isEmpty();
+            assertThat(requireNonNull(indicator.health()).getDetails()).isEmpty();
             context.getBean(Quorate.class)
                     .services()
                     .maintenance()
                     .alarm(new AlarmRequest(AlarmAction.ACTIVATE, 1, AlarmType.NOSPACE))
                     .join();
-            Conditions.await(() -> indicator.health().getDetails().toString().contains("code=alarms.nospace"));
-            assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
+            Conditions.await(() ->
+                    requireNonNull(indicator.health()).getDetails().toString().contains("code=alarms.nospace"));
+            assertThat(requireNonNull(indicator.health()).getStatus()).isEqualTo(Status.UP);
         });
     }
 

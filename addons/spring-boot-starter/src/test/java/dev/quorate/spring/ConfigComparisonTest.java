@@ -152,7 +152,7 @@ class ConfigComparisonTest {
             MutablePropertySources sources = environment.getPropertySources();
             var counter = sources.get("defaultProperties");
             if (counter != null && counter.getProperty("comparison.runs") instanceof AtomicInteger runs) {
-                var unused = environment.getProperty("quorate.time-limit", Duration.class);
+                var _ = environment.getProperty("quorate.time-limit", Duration.class);
                 sources.addLast(new MapPropertySource("id", Map.of("id", runs.incrementAndGet())));
                 application.addInitializers(context -> context.getBeanFactory().registerSingleton("once", ""));
                 if (runs.get() == 1) {

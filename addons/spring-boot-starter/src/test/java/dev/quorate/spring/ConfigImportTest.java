@@ -126,7 +126,7 @@ class ConfigImportTest {
 
     private String failure(String... properties) {
         Throwable failure = catchThrowable(() -> start(properties));
-        return String.valueOf(new QuorateFailureAnalyzer().analyze(failure).getDescription());
+        return String.valueOf(Failures.analysis(failure).getDescription());
     }
 
     @Test

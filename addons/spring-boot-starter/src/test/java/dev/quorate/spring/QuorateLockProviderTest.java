@@ -262,9 +262,8 @@ class QuorateLockProviderTest {
                 .isPresent());
         assertThat(store.get("jobs/job")).isPresent();
         runner.withClassLoader(new FilteredClassLoader("net.javacrumbs"))
-                .run(context -> assertThat(new QuorateFailureAnalyzer()
-                                .analyze(context.getStartupFailure())
-                                .getDescription())
+                .run(context -> assertThat(
+                                Failures.analysis(context.getStartupFailure()).getDescription())
                         .contains("quorate.shedlock.enabled", "shedlock-spring"));
     }
 }

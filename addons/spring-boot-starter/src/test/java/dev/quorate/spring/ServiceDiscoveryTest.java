@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.spring;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -86,9 +87,8 @@ class ServiceDiscoveryTest {
     @Test
     void namesTheMissingLibrary() {
         enabled.withClassLoader(new FilteredClassLoader("org.springframework.cloud"))
-                .run(context -> assertThat(new QuorateFailureAnalyzer()
-                                .analyze(context.getStartupFailure())
-                                .getDescription())
+                .run(context -> assertThat(
+                                Failures.analysis(context.getStartupFailure()).getDescription())
                         .contains("quorate.discovery.enabled", "spring-cloud-commons"));
     }
 
@@ -145,9 +145,8 @@ class ServiceDiscoveryTest {
             })
     void rejectsAnInstanceThatClientsCouldNotFind(String property) {
         billing.withPropertyValues(property)
-                .run(context -> assertThat(new QuorateFailureAnalyzer()
-                                .analyze(context.getStartupFailure())
-                                .getDescription())
+                .run(context -> assertThat(
+                                Failures.analysis(context.getStartupFailure()).getDescription())
                         .contains("Cannot register"));
         assertThat(keys()).isEmpty();
     }
@@ -401,7 +400,7 @@ class ServiceDiscoveryTest {
             Registration own = context.getBean(Registration.class);
             long before =
                     store.get("services/billing/127.0.0.1:8080").orElseThrow().revision();
-            own.getMetadata().put("zone", "a");
+            requireNonNull(own.getMetadata()).put("zone", "a");
             context.getBean(QuorateServiceRegistry.class).register(own);
             Entry changed = store.get("services/billing/127.0.0.1:8080").orElseThrow();
             assertThat(changed.text()).isEqualTo("http://127.0.0.1:8080?zone=a");
