@@ -76,6 +76,13 @@ class ShadedJarIT {
     }
 
     @Test
+    void theClientHasNoNativeLibrary() throws IOException {
+        try (JarFile jar = open("client")) {
+            assertThat(files(jar)).noneMatch(name -> name.startsWith("META-INF/native/") || name.contains("/epoll/"));
+        }
+    }
+
+    @Test
     void keepsTheEngineAnExplicitModule() {
         ModuleDescriptor module = ModuleFinder.of(path("storage-h2"))
                 .find("dev.quorate.storage.h2")

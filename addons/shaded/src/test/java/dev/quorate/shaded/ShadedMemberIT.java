@@ -65,13 +65,12 @@ class ShadedMemberIT {
         assertThat(adapters).hasSize(6).allMatch(name -> name.startsWith("dev.quorate.shaded."));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"dev.quorate.shaded", "dev.quorate.shaded.client"})
+    @Test
     @EnabledOnOs(
             value = OS.LINUX,
             architectures = {"amd64", "aarch64"})
-    void loadsItsOwnNativeLibrary(String prefix) throws ReflectiveOperationException {
-        Class<?> epoll = Class.forName(prefix + ".io.netty.channel.epoll.Epoll");
+    void loadsItsOwnNativeLibrary() throws ReflectiveOperationException {
+        Class<?> epoll = Class.forName("dev.quorate.shaded.io.netty.channel.epoll.Epoll");
 
         assertThat(epoll.getMethod("unavailabilityCause").invoke(null)).isNull();
     }

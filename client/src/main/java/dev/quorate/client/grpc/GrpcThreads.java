@@ -5,9 +5,6 @@ import dev.quorate.recipe.Scheduler;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoop;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -23,6 +20,9 @@ import org.apiguardian.api.API;
 /**
  * The threads of one client's TCP channels. grpc-java's shared threads end only after a delay, when a servlet container
  * may have closed their class loader. Thread-safe.
+ *
+ * <p>They use the JDK's sockets, because the JVM warns of a library that loads epoll's native code. So the pings of
+ * HTTP/2 notice a silent link, and not {@code TCP_USER_TIMEOUT}.
  */
 @API(status = API.Status.INTERNAL)
 public final class GrpcThreads implements AutoCloseable {
@@ -33,21 +33,10 @@ public final class GrpcThreads implements AutoCloseable {
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     private final ExecutorService lookups = Executors.newCachedThreadPool(this::newThread);
 
-    private final boolean epoll = hasEpoll();
-
     /** Not a group, whose end would start a global thread of Netty. */
-    private final EventLoop loop =
-            new LastingEventLoop(this::newThread, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    private final EventLoop loop = new LastingEventLoop(this::newThread, NioIoHandler.newFactory());
 
     public GrpcThreads() {}
-
-    private static boolean hasEpoll() {
-        try {
-            return Epoll.isAvailable();
-        } catch (NoClassDefFoundError e) { // the dependency is optional
-            return false;
-        }
-    }
 
     private Thread newThread(Runnable work) {
         threads.removeIf(each -> each.getState() == Thread.State.TERMINATED);
@@ -61,7 +50,7 @@ public final class GrpcThreads implements AutoCloseable {
         GrpcChannel.Transport transport = (target, tls) -> NettyChannelBuilder.forTarget(
                         target, tls ? JdkTls.credentials(settings.get()) : InsecureChannelCredentials.create())
                 .eventLoopGroup(loop)
-                .channelType(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
+                .channelType(NioSocketChannel.class)
                 .offloadExecutor(lookups);
         return new GrpcChannel(endpoint, settings.get(), transport, scheduler);
     }
