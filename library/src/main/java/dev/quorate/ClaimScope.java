@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.Claims;
 import dev.quorate.recipe.FullHeap;
 import dev.quorate.recipe.StandingClaim;
+import dev.quorate.recipe.Turns;
 import dev.quorate.recipe.WorkLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeoutException;
  */
 final class ClaimScope implements Tracked {
     final Context context;
+    final Turns.Place place;
     final Claims claims;
     final WorkLog log;
     private volatile boolean closing;
@@ -27,12 +29,14 @@ final class ClaimScope implements Tracked {
     ClaimScope(Context context, String kind, Bytes name) {
         this.context = context;
         log = context.log(kind, name).onSuccess(context.client().cleanup::answered);
+        place = context.client().turns.place(); // a waiting claim may serve the callers of other namespaces too
         claims = new Claims(
                 context.scheduler(),
                 context.ttl().toSeconds(),
                 !context.client().store.remote(),
                 log,
-                context.client().claimPool.in(context.storedKey(Bytes.EMPTY)));
+                context.client().claimPool.in(context.storedKey(Bytes.EMPTY)),
+                place);
     }
 
     void begin() {

@@ -4,12 +4,13 @@ package dev.quorate;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.namespace.Namespace;
 import dev.quorate.recipe.Scheduler;
-import dev.quorate.recipe.Transients;
+import dev.quorate.recipe.Turns;
 import dev.quorate.recipe.WorkLog;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -19,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,8 @@ final class Context {
     private final Client client;
     private final Namespace namespace;
     private final Services services;
+    private final Kv kv;
+    private final BooleanSupplier closure = this::isClosed;
     private final @Nullable Context parent;
     private volatile boolean closed;
     private volatile long closedNanos;
@@ -47,6 +51,7 @@ final class Context {
         this.client = client;
         this.namespace = namespace;
         services = namespace.of(client.store.services());
+        kv = services.kv();
         this.parent = parent;
     }
 
@@ -80,6 +85,21 @@ final class Context {
      */
     Services services() {
         return services;
+    }
+
+    /** Returns the keys of {@link #services}. */
+    Kv kv() {
+        return kv;
+    }
+
+    /** Returns the keys of a remote store, whose requests end after some time instead of the time limit. */
+    Kv kvWithin(long nanos) {
+        return namespace.of(client.store.withTimeLimit(Duration.ofNanos(nanos))).kv();
+    }
+
+    /** Begins a call, whose waits for a turn end when this is closed. */
+    Turns.Place place() {
+        return client.turns.place(closure);
     }
 
     /** Returns the services in the namespace, for the code of the user. */
@@ -178,74 +198,9 @@ final class Context {
         }
     }
 
-    /** Makes a call that changes nothing, and repeats it until the time limit while the store is unavailable. */
-    <T> T read(Supplier<CompletableFuture<T>> call) {
-        return call(call, false);
-    }
-
-    /**
-     * Makes a call that takes effect at most once.
-     *
-     * @throws UnknownOutcomeException if it has failed but may take effect
-     */
-    <T> T write(Supplier<CompletableFuture<T>> call) {
-        T response = call(call, true);
-        client.cleanup.answered();
-        return response;
-    }
-
     /** Called after an operation that may have taken keys from their leases. */
     void written(RequestOp operation) {
         client.keyLeases.written(namespace, operation);
-    }
-
-    private <T> T call(Supplier<CompletableFuture<T>> call, boolean write) {
-        if (Thread.currentThread().isInterrupted()) {
-            throw failure(new InterruptedException("the thread is interrupted"), false);
-        }
-        CompletableFuture<T> first = call.get();
-        if (first.isDone() && !first.isCompletedExceptionally()) {
-            return first.join();
-        }
-        return finish(first, call, write);
-    }
-
-    private <T> T finish(CompletableFuture<T> first, Supplier<CompletableFuture<T>> call, boolean write) {
-        boolean remote = client.store.remote();
-        long deadline = scheduler().nanos() + client.limitNanos;
-        CompletableFuture<T> attempt = first;
-        while (true) {
-            try {
-                // A remote call ends by itself, and only then is it known whether it was sent.
-                return remote
-                        ? attempt.get()
-                        : attempt.get(deadline - scheduler().nanos(), TimeUnit.NANOSECONDS);
-            } catch (InterruptedException e) {
-                attempt.cancel(false);
-                throw interrupted(e, write);
-            } catch (TimeoutException e) {
-                attempt.cancel(false);
-                throw timeout(write);
-            } catch (ExecutionException | CancellationException e) {
-                Throwable cause = causeOf(e);
-                boolean late = deadline - scheduler().nanos() <= Transients.CALL_PAUSE_NANOS;
-                if (remote || late || isClosed() || !Transients.ofBlockingCall(cause, write)) {
-                    throw failure(cause, write, client.store.outage().get(), remote);
-                }
-            }
-            pause();
-            attempt = call.get();
-        }
-    }
-
-    private void pause() {
-        CompletableFuture<Boolean> over = new CompletableFuture<>();
-        var unused = scheduler().schedule(() -> over.complete(true), Transients.CALL_PAUSE_NANOS);
-        try {
-            await(over);
-        } catch (InterruptedException e) {
-            throw interrupted(e, false);
-        }
     }
 
     /** Returns the exception of a method that does not declare the interrupt, and sets the flag again. */
@@ -254,18 +209,19 @@ final class Context {
         return failure(interrupt, write);
     }
 
-    private static Throwable causeOf(Exception wrapper) {
+    static Throwable causeOf(Exception wrapper) {
         Throwable cause = wrapper instanceof ExecutionException ? wrapper.getCause() : null;
         return cause == null || cause instanceof CancellationException ? EtcdError.CONTEXT_CANCELED.exception() : cause;
     }
 
     /** Returns the exception for the end of the time limit, with the state of the connections. */
     QuorateException timeout(boolean write) {
-        return failure(
-                EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception(),
-                write,
-                client.store.outage().get(),
-                client.store.remote());
+        return failureInOutage(EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception(), write);
+    }
+
+    /** Like {@link #failure(Throwable, boolean)}, with the state of the connections. */
+    QuorateException failureInOutage(Throwable failure, boolean write) {
+        return failure(failure, write, client.store.outage().get(), client.store.remote());
     }
 
     /** Returns the exception that the user gets for the failure of a future, with the current stack trace. */
@@ -276,6 +232,9 @@ final class Context {
     private static QuorateException failure(Throwable failure, boolean write, String outage, boolean remote) {
         Throwable cause = EtcdException.causeOf(failure);
         String detail = cause instanceof EtcdException known && !known.reason().isEmpty() ? known.reason() : outage;
+        if (Turns.isOverdue(cause) && !outage.isEmpty()) {
+            detail += "; " + outage;
+        }
         String text = cause instanceof InterruptedException
                 ? "the thread was interrupted"
                 : FailureText.of(cause) + (detail.isEmpty() ? "" : "; " + detail);

@@ -49,9 +49,11 @@ final class ExpiringPut {
         this.context = context;
         storedKey = context.storedKey(put.key());
         Leases leases = context.client().store.services().leases(); // a namespace would hide other keys of a lease
-        context.client().keyLeases.checkInTurn();
         // A grant changes no key, so it is repeated and fails like a read.
-        long lease = grants.await(() -> leases.grant(new LeaseGrantRequest(seconds, newId(mark(storedKey)))))
+        long lease = grants.await(() -> {
+                    context.client().keyLeases.checkInTurn(); // not earlier, or all waiting calls would check at once
+                    return leases.grant(new LeaseGrantRequest(seconds, newId(mark(storedKey))));
+                })
                 .id();
         request = put.withPrevKv().withLease(lease);
     }
@@ -65,10 +67,9 @@ final class ExpiringPut {
     /** Returns the revision of the change. */
     static long run(Context context, PutRequest put, long seconds) {
         context.requireOpen();
-        ExpiringPut leased = new ExpiringPut(context, put, seconds, context::read);
-        PutResponse response = discardIfRejected(
-                List.of(leased),
-                () -> context.write(() -> context.services().kv().put(leased.request)));
+        Call call = new Call(context);
+        ExpiringPut leased = new ExpiringPut(context, put, seconds, call::read);
+        PutResponse response = discardIfRejected(List.of(leased), () -> call.write(put, kv -> kv.put(leased.request)));
         leased.applied(response.prevKv());
         return response.header().revision();
     }

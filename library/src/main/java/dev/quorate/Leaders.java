@@ -37,7 +37,7 @@ final class Leaders {
         context.requireOpen();
         return leader(
                         first.range().key(),
-                        context.read(() -> context.services().kv().range(first)).kvs())
+                        new Call(context).read(() -> context.kv().range(first)).kvs())
                 .map(Entry::of);
     }
 

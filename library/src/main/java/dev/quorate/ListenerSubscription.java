@@ -10,6 +10,7 @@ import dev.quorate.recipe.ChangeFeed;
 import dev.quorate.recipe.FullHeap;
 import dev.quorate.recipe.HistoryCompacted;
 import dev.quorate.recipe.HistoryReplaced;
+import dev.quorate.recipe.Turns;
 import dev.quorate.recipe.WorkLog;
 import java.util.List;
 import java.util.Optional;
@@ -165,6 +166,7 @@ final class ListenerSubscription implements Subscription, Tracked {
     private void call(List<Event> events, boolean byRevision) {
         caller = Thread.currentThread();
         try {
+            Turns.setExempt(true); // or the listener would fall behind by a whole queue of calls for each change
             List<Change> changes = events.stream().map(Change::of).toList();
             int first = 0;
             for (int next = 1; next <= changes.size() && !endCause.isDone(); next++) {
@@ -182,6 +184,7 @@ final class ListenerSubscription implements Subscription, Tracked {
             endForListener(e);
         } finally {
             caller = null;
+            Turns.setExempt(false);
         }
     }
 

@@ -10,6 +10,7 @@ import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.recipe.Receipt;
 import dev.quorate.recipe.Transients;
+import dev.quorate.recipe.Turns;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** One blocking call with a {@link Receipt}. */
 final class OnceCall implements AutoCloseable {
     private final Context context;
+    private final Turns.Place place;
     private final Receipt receipt;
     private volatile String lastFailure = "";
     private volatile Receipt.@Nullable Outcome earlier;
@@ -29,9 +31,11 @@ final class OnceCall implements AutoCloseable {
     OnceCall(Context context, Bytes receiptKey, Duration ttl) {
         context.requireOpen();
         this.context = context;
+        place = context.place();
         receipt = new Receipt(
                 context.services(),
                 context.scheduler(),
+                place,
                 Arguments.notEmpty(receiptKey, "receipt key"),
                 ExpiringPut.seconds(ttl),
                 this::retries);
@@ -79,6 +83,7 @@ final class OnceCall implements AutoCloseable {
             } else if (context.isClosed()) {
                 throw Context.failure(EtcdError.CONTEXT_CANCELED.exception(), false);
             }
+            place.limitWaits(context.client().limitNanos / 2);
             T outcome = context.await(request.get(), context.client().limitNanos);
             context.client().cleanup.answered();
             return outcome;

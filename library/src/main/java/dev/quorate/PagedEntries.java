@@ -20,6 +20,7 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
     private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
     private final Context context;
+    private final Call call;
     private final Store.Retention retention;
     private final long revision;
     private KeyRange rest;
@@ -31,6 +32,7 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
     private PagedEntries(Context context, KeyRange range, Store.Retention retention) {
         super(Long.MAX_VALUE, ORDERED | DISTINCT | NONNULL | IMMUTABLE);
         this.context = context;
+        call = new Call(context);
         rest = range;
         this.retention = retention;
         revision = read(0);
@@ -62,7 +64,7 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
                 RangeRequest.builder(rest).limit(limit).revision(at).build();
         RangeResponse response;
         try {
-            response = context.read(() -> context.services().kv().range(request));
+            response = call.read(() -> context.kv().range(request));
         } catch (QuorateException e) {
             retention.release();
             if (e instanceof CompactedException || e.is(EtcdError.FUTURE_REV)) {

@@ -32,7 +32,12 @@ import org.jspecify.annotations.Nullable;
  * call with one of these two and leaves the flag of the thread set, unless the method declares
  * {@link InterruptedException}.
  *
- * <p>Thread-safe. A program needs one instance for each store.
+ * <p>Thread-safe. A program needs one instance for each store, which any number of threads may call, also virtual ones.
+ * An instance and its namespaces have up to 1,024 requests in flight, or fewer that write about 4 MiB. Further calls
+ * wait for their turn, in the order in which they began. The wait counts towards the time limit. A call that has waited
+ * for half of that fails without sending its request, and so does one that is interrupted or whose store is closed. Its
+ * outcome is then unknown only if that of an earlier attempt was. Lease renewals, releases, watches, views, the calls
+ * of their listeners, and {@link #services} never wait for a turn.
  */
 @API(status = API.Status.STABLE)
 public interface Quorate extends AutoCloseable {

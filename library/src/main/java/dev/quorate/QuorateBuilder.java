@@ -131,7 +131,8 @@ public final class QuorateBuilder {
 
     /**
      * Sets the limit of a call with all its attempts, 10 seconds by default. Waiting for a lock has none. In an update,
-     * it applies to each read and write, but not to the repetitions after conflicts or the wait for a turn.
+     * it applies to each read and write, but not to the repetitions after conflicts or the wait for other updates of
+     * the key.
      */
     public QuorateBuilder timeLimit(Duration limit) {
         limitNanos = Math.min(TimeUnit.NANOSECONDS.convert(Arguments.positive(limit, "time limit")), NANOS_MAX);

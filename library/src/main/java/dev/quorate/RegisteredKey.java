@@ -45,6 +45,7 @@ final class RegisteredKey implements Registration {
         RegisteredKey started = new RegisteredKey(context, key, value);
         ClaimScope scope = started.scope;
         scope.begin();
+        scope.place.limitWaits(context.client().limitNanos / 2);
         StandingClaim claim = scope.claims.register(context.services(), key, () -> started.value, started::onLease);
         try {
             context.await(claim.entered(), context.client().limitNanos);

@@ -112,18 +112,21 @@ public final class Txn {
      * @throws UnknownOutcomeException if it has failed but may take effect
      */
     public Result commit() {
+        return commit(new Call(context));
+    }
+
+    /** Executes the transaction as a part of a longer call. */
+    Result commit(Call call) {
         context.requireOpen();
         if (request.success().isEmpty()
                 && request.failure().isEmpty()
                 && !request.compares().isEmpty()) {
-            return new Result(checkConditions());
+            return new Result(checkConditions(call));
         }
         if (onlyReads(request)) {
-            return new Result(context.read(() -> context.services().kv().txn(request)));
+            return new Result(call.read(() -> context.kv().txn(request)));
         }
-        return new Result(write(
-                context::read,
-                leased -> context.write(() -> context.services().kv().txn(leased))));
+        return new Result(write(call::read, leased -> call.write(leased, kv -> kv.txn(leased))));
     }
 
     /**
@@ -172,8 +175,8 @@ public final class Txn {
         return response;
     }
 
-    private TxnResponse checkConditions() {
-        TxnResponse response = context.read(() -> context.services().kv().txn(linearizable(request.compares())));
+    private TxnResponse checkConditions(Call call) {
+        TxnResponse response = call.read(() -> context.kv().txn(linearizable(request.compares())));
         return new TxnResponse(response.header(), response.succeeded(), List.of());
     }
 

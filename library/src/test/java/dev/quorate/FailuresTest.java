@@ -253,7 +253,7 @@ class FailuresTest {
                 Services.class,
                 (proxy, method, arguments) -> fake(method.getReturnType(), (port, call, values) -> grant));
         Scheduler scheduler = Scheduler.create();
-        Store remote = new Store(services, true, () -> {}, () -> "");
+        Store remote = new Store(services, _ -> services, () -> {}, () -> "");
         Client client = new Client(remote, null, scheduler, TimeUnit.DAYS.toNanos(1), Duration.ofMinutes(1));
         try (Quorate store = new DefaultQuorate(new Context(client))) {
             var unused = scheduler.schedule(

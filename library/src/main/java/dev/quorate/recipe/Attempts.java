@@ -58,7 +58,7 @@ final class Attempts {
                 .handle((answer, failure) -> {
                     if (failure == null) {
                         result.complete(answer);
-                    } else if (retried.test(failure)) {
+                    } else if (!Turns.isOverdue(failure) && retried.test(failure)) {
                         log.failed(failure);
                         var unusedToo = pause(failures).thenRun(() -> attempt(call, retried, result, failures + 1));
                     } else {

@@ -27,6 +27,7 @@ public final class Claims {
     private final boolean embedded;
     private final WorkLog log;
     private final @Nullable ClaimPool pool;
+    private final Turns.Place place;
     private final Set<Claim> unrevoked = new LinkedHashSet<>(); // guarded by this, like the fields below
     private final Set<StandingClaim> standing = new LinkedHashSet<>();
     private final Set<LockQueues.Waiter> waiters = new LinkedHashSet<>();
@@ -34,7 +35,7 @@ public final class Claims {
 
     /** Creates it for a remote cluster, with the TTL of each lease. It logs and shares nothing. */
     public Claims(Scheduler scheduler, long ttlSeconds) {
-        this(scheduler, ttlSeconds, false, new WorkLog(scheduler, null), null);
+        this(scheduler, ttlSeconds, false, new WorkLog(scheduler, null), null, new Turns(scheduler).place());
     }
 
     /**
@@ -42,8 +43,16 @@ public final class Claims {
      *
      * @param embedded whether the services are those of one member, so that its stop ends all claims
      * @param pool of the same store and namespace as the services of all calls; null to share nothing
+     * @param place of the requests of all claims
      */
-    public Claims(Scheduler scheduler, long ttlSeconds, boolean embedded, WorkLog log, @Nullable ClaimPool pool) {
+    public Claims(
+            Scheduler scheduler,
+            long ttlSeconds,
+            boolean embedded,
+            WorkLog log,
+            @Nullable ClaimPool pool,
+            Turns.Place place) {
+        this.place = place;
         this.pool = pool;
         this.log = log;
         this.embedded = embedded;
@@ -98,7 +107,8 @@ public final class Claims {
 
     /** Returns a claim that has not begun and has no owner. */
     Claim create(Services services) {
-        return new Claim(services, pool == null ? ClaimPool.none(services, scheduler) : pool, scheduler, embedded, log);
+        return new Claim(
+                services, pool == null ? ClaimPool.none(services, scheduler) : pool, place, scheduler, embedded, log);
     }
 
     long ttlSeconds() {

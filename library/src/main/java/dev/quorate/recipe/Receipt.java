@@ -63,6 +63,7 @@ public final class Receipt {
     }
 
     private final Services services;
+    private final Turns.Place place;
     private final Bytes key;
     private final long ttlSeconds;
     private final Predicate<Throwable> retried;
@@ -71,8 +72,15 @@ public final class Receipt {
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile long lease; // 0 before the grant
 
-    public Receipt(Services services, Scheduler scheduler, Bytes key, long ttlSeconds, Predicate<Throwable> retried) {
+    public Receipt(
+            Services services,
+            Scheduler scheduler,
+            Turns.Place place,
+            Bytes key,
+            long ttlSeconds,
+            Predicate<Throwable> retried) {
         this.services = services;
+        this.place = place;
         this.key = key;
         this.ttlSeconds = ttlSeconds;
         this.retried = retried;
@@ -129,7 +137,10 @@ public final class Receipt {
 
     private CompletableFuture<Outcome> write(
             LongFunction<TxnRequest> txn, Bytes value, Function<KeyValue, Outcome> decoder) {
-        return lease().thenCompose(id -> retry(() -> send(guarded(txn.apply(id)))))
+        return lease().thenCompose(id -> {
+                    TxnRequest request = guarded(txn.apply(id));
+                    return retry(Turns.countOf(request), () -> send(request));
+                })
                 .exceptionallyCompose(this::findAfter)
                 .thenCompose(response -> {
                     if (response.responses().get(0) instanceof TxnResponse done) {
@@ -177,6 +188,9 @@ public final class Receipt {
 
     /** A store that rejects writes, such as a full one, may still have the receipt. */
     private CompletableFuture<TxnResponse> findAfter(Throwable rejection) {
+        if (Turns.isOverdue(rejection)) {
+            return CompletableFuture.failedFuture(rejection);
+        }
         return retry(() -> services.kv().txn(guarded(RangeRequest.of(key))))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(rejection))
                 .thenCompose(response -> response.succeeded()
@@ -192,12 +206,17 @@ public final class Receipt {
         if (found.lease() == lease || writes.get() == 0) {
             return CompletableFuture.completedFuture(true);
         }
-        return retry(() -> services.leases().revoke(lease)).handle((revoked, failure) -> true);
+        // Like any release, this takes no turn.
+        return attempts.repeat(() -> services.leases().revoke(lease), retried).handle((revoked, failure) -> true);
     }
 
-    /** Retries a request of this call, until the call ends. */
+    /** Retries a request of this call, until the call ends. Each attempt takes a turn. */
     public <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> call) {
-        return attempts.repeat(call, retried);
+        return retry(1, call);
+    }
+
+    private <T> CompletableFuture<T> retry(int turns, Supplier<CompletableFuture<T>> call) {
+        return attempts.repeat(() -> place.send(turns, call), retried);
     }
 
     private TxnRequest guarded(RequestOp operation) {

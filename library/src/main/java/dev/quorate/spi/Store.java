@@ -2,21 +2,29 @@
 package dev.quorate.spi;
 
 import dev.quorate.api.inbound.Services;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An open store.
  *
  * @param services its services; futures may complete on the threads of a member or of a connection
- * @param remote whether the services repeat calls and keep the time limit themselves
+ * @param limited returns the services with another time limit; null unless the store is {@link #remote}
  * @param closer releases the store, and returns when that is done
  * @param outage returns why there is no connection; empty if there is one
  * @param retentions asks the store's own compaction to wait for a list that is about to begin
  */
 @API(status = API.Status.INTERNAL)
 public record Store(
-        Services services, boolean remote, Runnable closer, Supplier<String> outage, Supplier<Retention> retentions) {
+        Services services,
+        @Nullable Function<Duration, Services> limited,
+        Runnable closer,
+        Supplier<String> outage,
+        Supplier<Retention> retentions) {
     /** Keeps the revision of one list, within limits of time and size. Thread-safe. */
     public interface Retention {
         /** Notes that the list is still being read, at a revision. */
@@ -27,13 +35,27 @@ public record Store(
     }
 
     /** Creates a store whose compaction waits for no list. */
-    public Store(Services services, boolean remote, Runnable closer, Supplier<String> outage) {
-        this(services, remote, closer, outage, () -> new Retention() {});
+    public Store(
+            Services services,
+            @Nullable Function<Duration, Services> limited,
+            Runnable closer,
+            Supplier<String> outage) {
+        this(services, limited, closer, outage, () -> new Retention() {});
     }
 
     /** Returns a store inside this program. */
     public static Store embedded(Services services, Runnable closer) {
-        return new Store(services, false, closer, () -> outageOf(services));
+        return new Store(services, null, closer, () -> outageOf(services));
+    }
+
+    /** Returns whether the services repeat calls and keep the time limit themselves. */
+    public boolean remote() {
+        return limited != null;
+    }
+
+    /** Returns the services of a remote store with another time limit. */
+    public Services withTimeLimit(Duration limit) {
+        return Objects.requireNonNull(limited).apply(limit);
     }
 
     private static String outageOf(Services services) {

@@ -21,7 +21,7 @@ class ClaimPoolTest {
     private final LeasedStore store = new LeasedStore();
     private final ClaimPool pool = ClaimPool.of(store.services, store);
     private final LockQueues queues = new LockQueues();
-    private final Claims claims = new Claims(store, 10, true, new WorkLog(store, null), pool);
+    private final Claims claims = new Claims(store, 10, true, new WorkLog(store, null), pool, new Turns(store).place());
 
     @AfterEach
     void leavesNothing() {

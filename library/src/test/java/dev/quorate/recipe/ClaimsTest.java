@@ -22,7 +22,7 @@ class ClaimsTest {
     private static final Bytes NAME = Bytes.utf8("m");
 
     private final LeasedStore store = new LeasedStore();
-    private final Claims claims = new Claims(store, 10, true, new WorkLog(store, null), null);
+    private final Claims claims = new Claims(store, 10, true, new WorkLog(store, null), null, new Turns(store).place());
 
     @AfterEach
     void leavesNoTimerAndNoWatcher() {

@@ -25,7 +25,7 @@ class CombinedCallsTest {
     CombinedCallsTest() {
         store.combines = true;
         pool = ClaimPool.of(store.services, store);
-        claims = new Claims(store, 10, false, new WorkLog(store, null), pool);
+        claims = new Claims(store, 10, false, new WorkLog(store, null), pool, new Turns(store).place());
     }
 
     @AfterEach

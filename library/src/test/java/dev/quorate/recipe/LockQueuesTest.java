@@ -35,7 +35,7 @@ class LockQueuesTest {
     }
 
     private Waiter call(LockQueues client, boolean waits) {
-        Claims owner = new Claims(store, 10, true, new WorkLog(store, null), null);
+        Claims owner = new Claims(store, 10, true, new WorkLog(store, null), null, new Turns(store).place());
         owners.add(owner);
         return owner.await(client, LOCK, store.services, () -> waits);
     }

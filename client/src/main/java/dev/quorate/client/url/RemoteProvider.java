@@ -72,7 +72,7 @@ public final class RemoteProvider implements StoreProvider {
                 services.close();
             }
         };
-        return new Store(services, true, closer, services::outage);
+        return new Store(services, services::withTimeLimit, closer, services::outage);
     }
 
     /** Asks the code of the user, which may block, on a thread of its own. */

@@ -84,7 +84,7 @@ final class RestartingStore {
             throw e;
         }
         return new Store(
-                store.services.services(), false, store::close, () -> store.outage.get(), () -> store.retentions.get());
+                store.services.services(), null, store::close, () -> store.outage.get(), () -> store.retentions.get());
     }
 
     private RunningMember startFirst(Duration limit) {

@@ -11,6 +11,7 @@ import dev.quorate.recipe.ClaimPool;
 import dev.quorate.recipe.Claims;
 import dev.quorate.recipe.LockQueues;
 import dev.quorate.recipe.Scheduler;
+import dev.quorate.recipe.Turns;
 import dev.quorate.recipe.WorkLog;
 import java.lang.reflect.Proxy;
 import java.util.Objects;
@@ -51,7 +52,8 @@ class LockCostTest implements Scheduler {
     void aHundredHoldsCostThreeEntriesEachAndHandOversShareOneStream() throws Exception {
         try (EmbeddedMember member = EmbeddedMember.inMemory().start()) {
             Services services = countingStreams(member.client().services());
-            Claims claims = new Claims(this, 3600, true, new WorkLog(this, null), ClaimPool.of(services, this));
+            Claims claims = new Claims(
+                    this, 3600, true, new WorkLog(this, null), ClaimPool.of(services, this), new Turns(this).place());
             LockQueues queues = new LockQueues();
             LockQueues.Target lock = new LockQueues.Target(Bytes.EMPTY, Bytes.utf8("m"), Bytes.EMPTY);
             member.client().put("ready", "");

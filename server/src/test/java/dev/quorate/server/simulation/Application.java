@@ -14,6 +14,7 @@ import dev.quorate.client.RemoteSettings;
 import dev.quorate.guest.ReplaceableServices;
 import dev.quorate.recipe.ClaimPool;
 import dev.quorate.recipe.Claims;
+import dev.quorate.recipe.Turns;
 import dev.quorate.recipe.WorkLog;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -139,7 +140,8 @@ final class Application {
     }
 
     private Claims newClaims() {
-        return new Claims(process, 2L + world.dice(4), false, new WorkLog(process, null), pool);
+        return new Claims(
+                process, 2L + world.dice(4), false, new WorkLog(process, null), pool, new Turns(process).place());
     }
 
     boolean isRemote() {

@@ -9,6 +9,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.recipe.Receipt;
 import dev.quorate.recipe.Transients;
+import dev.quorate.recipe.Turns;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ final class OnceUse implements Use {
         receipt = new Receipt(
                 app.services,
                 app.process,
+                new Turns(app.process).place(),
                 call.receipt,
                 1L + app.world.dice(3),
                 failure -> Transients.mayPass(failure, true));
