@@ -103,7 +103,7 @@ final class ClaimScope implements Tracked {
 
     /** Closes this once a standing claim has ended, and passes its outcome on. */
     void closeAfter(StandingClaim claim, CompletableFuture<Void> outcome) {
-        var unused = claim.ended().whenComplete((done, failure) -> {
+        var _ = claim.ended().whenComplete((done, failure) -> {
             close(0);
             if (failure == null) {
                 outcome.complete(null);
@@ -117,7 +117,7 @@ final class ClaimScope implements Tracked {
     /** Returns a stage for the user, which follows a future of a recipe on the executor. */
     CompletionStage<Void> forUser(CompletableFuture<Void> future) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        var unused = future.whenComplete((done, failure) -> context.executor().execute(() -> {
+        var _ = future.whenComplete((done, failure) -> context.executor().execute(() -> {
             if (failure == null) {
                 result.complete(null);
             } else {

@@ -182,7 +182,7 @@ final class Context {
             if (nanos > TIMED_WAIT_NANOS_MAX && !future.isDone()) {
                 CompletableFuture<Boolean> over = new CompletableFuture<>();
                 Future<?> timer = scheduler().schedule(() -> over.complete(true), Math.min(nanos, Long.MAX_VALUE / 4));
-                var unused = future.whenComplete((result, failure) -> {
+                var _ = future.whenComplete((result, failure) -> {
                     timer.cancel(false);
                     over.complete(true);
                 });

@@ -46,7 +46,7 @@ final class DefaultView implements View {
         subscription.awaitStart(copy.started(), copy::listedKeys);
         View view = new DefaultView(copy, subscription, assigned);
         if (!listener.equals(ListenerSubscription.NO_LISTENER)) {
-            var unused = context.scheduler().schedule(() -> assigned.complete(true), ASSIGNMENT_NANOS);
+            var _ = context.scheduler().schedule(() -> assigned.complete(true), ASSIGNMENT_NANOS);
         }
         return view;
     }

@@ -81,7 +81,7 @@ final class KeyLeases {
                 .revoke(id)
                 .handle((done, failure) -> failure != null && known.add(new Lease(storedKey.compact(), id)));
         pending.add(revoked);
-        var unused = revoked.thenRun(() -> pending.remove(revoked));
+        var _ = revoked.thenRun(() -> pending.remove(revoked));
     }
 
     /** Called after an operation that may have deleted or overwritten keys. */
@@ -124,7 +124,7 @@ final class KeyLeases {
             done.complete(true);
             return;
         }
-        var unused = CompletableFuture.completedFuture(due.next())
+        var _ = CompletableFuture.completedFuture(due.next())
                 .thenComposeAsync(this::revokeIfUnused, executor)
                 .whenCompleteAsync((revoked, failure) -> checkNext(due, done), executor);
     }

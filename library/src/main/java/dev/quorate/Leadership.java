@@ -31,7 +31,7 @@ final class Leadership implements Subscription, Tracked {
         Leadership leadership = new Leadership(context, name, task);
         ClaimScope scope = leadership.scope;
         context.track(leadership);
-        var unused = leadership.over.whenComplete((done, failure) -> context.untrack(leadership));
+        var _ = leadership.over.whenComplete((done, failure) -> context.untrack(leadership));
         scope.begin();
         scope.closeAfter(scope.claims.lead(context.services(), name, value, leadership::begin), leadership.over);
         return leadership;
@@ -47,7 +47,7 @@ final class Leadership implements Subscription, Tracked {
         thread.setDaemon(true);
         thread.setContextClassLoader(loader);
         Term next = new Term(thread, returned, claim);
-        var unused = claim.lost().thenRun(thread::interrupt);
+        var _ = claim.lost().thenRun(thread::interrupt);
         thread.start(); // last, so that no lack of memory leaves a task that cannot be stopped
         term = next;
         return returned;

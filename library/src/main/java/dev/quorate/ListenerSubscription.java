@@ -82,7 +82,7 @@ final class ListenerSubscription implements Subscription, Tracked {
             Supplier<CompletionStage<Void>> recipeEnded,
             Runnable closeRecipe,
             Runnable recoverRecipe) {
-        var unused = endCause.thenRun(closeRecipe);
+        var _ = endCause.thenRun(closeRecipe);
         endWithRecipe(started, recipeEnded.get());
         recovery = () -> {
             if (endCause.isDone()) {
@@ -108,7 +108,7 @@ final class ListenerSubscription implements Subscription, Tracked {
     }
 
     private void endWithRecipe(CompletionStage<Void> started, CompletionStage<Void> recipeEnded) {
-        var unused = recipeEnded.whenComplete((closed, failure) -> {
+        var _ = recipeEnded.whenComplete((closed, failure) -> {
             Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
             if (cause == null) {
                 close();

@@ -76,7 +76,7 @@ final class Locking {
         if (claim == null) {
             return null;
         }
-        var unused = claim.revoked().whenComplete((done, failure) -> scope.close(0));
+        var _ = claim.revoked().whenComplete((done, failure) -> scope.close(0));
         return new ClaimHold(claim, scope);
     }
 

@@ -108,6 +108,7 @@ public final class NamedLocks {
             return enter(() -> store.tryLock(name, Duration.ofNanos(unit.toNanos(time))));
         }
 
+        @SuppressWarnings("InterruptedInCatchBlock") // the flag is set again at the end
         private boolean enterDespiteInterrupts(Acquisition acquisition) {
             boolean interrupted = false;
             try {

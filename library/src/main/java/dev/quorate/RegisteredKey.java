@@ -67,7 +67,7 @@ final class RegisteredKey implements Registration {
     private void onLease(Claim claim, long id) {
         lease = id;
         context.client().registrations.put(id, this);
-        var unused = claim.revoked()
+        var _ = claim.revoked()
                 .whenComplete((done, failure) -> context.client().registrations.remove(id));
     }
 

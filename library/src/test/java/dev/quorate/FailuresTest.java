@@ -237,7 +237,7 @@ class FailuresTest {
             store.register("left open" + i, "");
         }
         for (int i = 0; i < 90; i++) {
-            var unused = member.delayNext("revoke");
+            var _ = member.delayNext("revoke");
         }
         subscriptions.forEach(Subscription::close);
         holds.forEach(Hold::close);
@@ -256,7 +256,7 @@ class FailuresTest {
         Store remote = new Store(services, _ -> services, () -> {}, () -> "");
         Client client = new Client(remote, null, scheduler, TimeUnit.DAYS.toNanos(1), Duration.ofMinutes(1));
         try (Quorate store = new DefaultQuorate(new Context(client))) {
-            var unused = scheduler.schedule(
+            var _ = scheduler.schedule(
                     () -> grant.completeExceptionally(EtcdError.PERMISSION_DENIED.exception()),
                     TimeUnit.MILLISECONDS.toNanos(800));
             assertThatExceptionOfType(QuorateException.class)

@@ -52,7 +52,7 @@ abstract class Download<Q, A> extends Exchange {
     /** Returns a future that completes with the first response. */
     final <S> CompletableFuture<S> open(S stream) {
         CompletableFuture<S> result = new CompletableFuture<>();
-        var unused = opened.whenComplete((done, failure) -> {
+        var _ = opened.whenComplete((done, failure) -> {
             if (failure == null) {
                 result.complete(stream);
             } else {

@@ -154,7 +154,7 @@ final class Endpoints implements Consumer<Endpoint> {
                 avoided = endpoint;
             } else if (due) {
                 endpoint.avoidedUntilNanos = now + AVOID_NANOS;
-                var unused = endpoint.channel.connect(); // for later calls
+                var _ = endpoint.channel.connect(); // for later calls
             }
         }
         return avoided == null ? list.get(first) : avoided;
@@ -253,7 +253,7 @@ final class Endpoints implements Consumer<Endpoint> {
                     return;
                 }
             }
-            var unused = next.channel.connect().whenComplete((connected, failure) -> {
+            var _ = next.channel.connect().whenComplete((connected, failure) -> {
                 if (failure == null) {
                     won(next);
                 } else {

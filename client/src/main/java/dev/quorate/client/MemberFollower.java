@@ -33,7 +33,7 @@ final class MemberFollower implements Runnable {
 
     @Override
     public void run() {
-        var unused = new RemoteCluster(new Calls(session))
+        var _ = new RemoteCluster(new Calls(session))
                 .memberList(true)
                 .thenCompose(this::update)
                 .whenComplete((done, failure) -> {

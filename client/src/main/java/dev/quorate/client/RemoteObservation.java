@@ -51,7 +51,7 @@ final class RemoteObservation extends Exchange implements Elections.Observation 
         if (isNewer(leader)) {
             report(response);
         } else if (!leader.equals(before)) {
-            var unused = calls.call(ElectionMethods.LEADER, new LeaderRequest(name))
+            var _ = calls.call(ElectionMethods.LEADER, new LeaderRequest(name))
                     .thenAccept(present -> execute(() -> {
                         if (leader.equals(present.kv()) && (Objects.equals(before, last) || isNewer(leader))) {
                             report(response);

@@ -23,6 +23,7 @@ import java.util.concurrent.Future;
  *
  * <p>Without a response within 500 ms, a renewal is retried on the next endpoint or on a new connection.
  */
+@SuppressWarnings("UndefinedEquals") // the sets hold futures by their identity
 final class Renewals extends Exchange {
     private static final long PATIENCE_NANOS = 500_000_000;
     private static final long UNUSED_NANOS = 30_000_000_000L;
@@ -50,7 +51,7 @@ final class Renewals extends Exchange {
                 : scheduler.schedule(
                         () -> result.completeExceptionally(EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception()),
                         limitNanos);
-        var unused = result.whenComplete((response, failure) -> {
+        var _ = result.whenComplete((response, failure) -> {
             if (timer != null) {
                 timer.cancel(false);
             }

@@ -99,7 +99,7 @@ class OneAddressTest {
     void connectsAtMostTwiceASecondWhileNoMemberHasALeader() {
         cluster.setAll(State.LEADERLESS);
         for (int i = 0; i < 100; i++) {
-            var unused = client.kv().range(GET);
+            var _ = client.kv().range(GET);
         }
         cluster.time.pass(9000);
         assertThat(balancer.disconnects).isBetween(5, 19);

@@ -30,7 +30,7 @@ final class VirtualTime implements Scheduler {
     }
 
     void after(long millis, Runnable task) {
-        var unused = schedule(task, millis * 1_000_000);
+        var _ = schedule(task, millis * 1_000_000);
     }
 
     void pass(long millis) {

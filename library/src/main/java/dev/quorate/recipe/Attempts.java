@@ -53,14 +53,14 @@ final class Attempts {
         if (result.isDone()) {
             return;
         }
-        var unused = CompletableFuture.completedFuture(call)
+        var _ = CompletableFuture.completedFuture(call)
                 .thenCompose(start -> track(start.get()))
                 .handle((answer, failure) -> {
                     if (failure == null) {
                         result.complete(answer);
                     } else if (!Turns.isOverdue(failure) && retried.test(failure)) {
                         log.failed(failure);
-                        var unusedToo = pause(failures).thenRun(() -> attempt(call, retried, result, failures + 1));
+                        var _ = pause(failures).thenRun(() -> attempt(call, retried, result, failures + 1));
                     } else {
                         result.completeExceptionally(EtcdException.causeOf(failure));
                     }

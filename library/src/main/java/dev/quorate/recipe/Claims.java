@@ -122,7 +122,7 @@ public final class Claims {
     /** Takes over a claim on behalf of a waiter. That cannot be too late, because {@link #close} ends waiters first. */
     synchronized void adopt(Claim claim) {
         unrevoked.add(claim);
-        var unused = claim.revoked().whenComplete((done, failure) -> remove(unrevoked, claim));
+        var _ = claim.revoked().whenComplete((done, failure) -> remove(unrevoked, claim));
     }
 
     private Claim start(Services services, Consumer<Claim> begin) {
@@ -139,7 +139,7 @@ public final class Claims {
         if (add(standing, claim, claim.ended())) {
             claim.claim(0);
         } else {
-            var unused = claim.close();
+            var _ = claim.close();
         }
         return claim;
     }
@@ -147,7 +147,7 @@ public final class Claims {
     private synchronized <T> boolean add(Set<T> set, T element, CompletableFuture<?> until) {
         if (!closed) {
             set.add(element);
-            var unused = until.whenComplete((done, failure) -> remove(set, element));
+            var _ = until.whenComplete((done, failure) -> remove(set, element));
         }
         return !closed;
     }

@@ -32,7 +32,7 @@ public final class FullHeap {
     /** Initializes the classes that handle a failure. One whose initialization lacks memory would stay unusable. */
     static void prepare() {
         EtcdException failure = failure();
-        var unused = List.of(
+        var _ = List.of(
                 FailureText.of(failure),
                 failure.isOutcomeUnknown(),
                 Transients.ofRecipe(failure),

@@ -95,11 +95,11 @@ public final class LeaseKeeper implements AutoCloseable {
     }
 
     private static <T> void then(CompletableFuture<T> call, CompletableFuture<?> result, Consumer<T> next) {
-        var unused = call.thenAccept(next).exceptionally(failure -> {
+        var _ = call.thenAccept(next).exceptionally(failure -> {
             result.completeExceptionally(EtcdException.causeOf(failure));
             return null;
         });
-        var unusedToo = result.whenComplete((keeper, failure) -> call.cancel(false));
+        var _ = result.whenComplete((keeper, failure) -> call.cancel(false));
     }
 
     private void renewFirst(CompletableFuture<LeaseKeeper> result) {
@@ -168,7 +168,7 @@ public final class LeaseKeeper implements AutoCloseable {
         if (!wanted) {
             call.cancel(false);
         }
-        var unused = call.whenComplete((response, failure) -> {
+        var _ = call.whenComplete((response, failure) -> {
             if (failure != null && isHeld()) {
                 log.failed(failure);
             }

@@ -95,11 +95,11 @@ final class QueuePlace {
     }
 
     private void checkAfter(long nanos, CompletableFuture<Void> gone) {
-        var unused = work.after(nanos).thenRun(() -> {
+        var _ = work.after(nanos).thenRun(() -> {
             checkAfter(nanos, gone);
             boolean near = !behind && !first.get();
             RangeRequest request = near ? request(name, own.createRevision()) : RangeRequest.of(own.key());
-            var unusedToo = work.once(() -> kv.range(request), nanos).thenAccept(read -> {
+            var _ = work.once(() -> kv.range(request), nanos).thenAccept(read -> {
                 if (!endsAtOwnKey(read)) {
                     gone.complete(null);
                 } else if (near && read.kvs().size() == 1) {

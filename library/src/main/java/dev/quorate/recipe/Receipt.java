@@ -130,7 +130,7 @@ public final class Receipt {
         attempts.cancel();
         boolean written = writes.get() > 0;
         if (first && !written && lease != 0) {
-            var unused = services.leases().revoke(lease); // if this fails, the lease expires
+            var _ = services.leases().revoke(lease); // if this fails, the lease expires
         }
         return written;
     }

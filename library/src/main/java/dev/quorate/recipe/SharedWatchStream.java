@@ -102,7 +102,7 @@ final class SharedWatchStream {
             cancelTimer();
             watchers.put(id, watcher);
             unanswered.add(id);
-            var unused = watcher.ended.whenComplete((done, failure) -> steps.execute(() -> remove(id)));
+            var _ = watcher.ended.whenComplete((done, failure) -> steps.execute(() -> remove(id)));
             source.reportResumptions();
             source.create(request);
             drain();

@@ -126,7 +126,7 @@ final class SpareLeases {
     private void keep(Spare spare, CompletableFuture<LeaseGrantResponse> grant) {
         Future<?> timer =
                 scheduler.schedule(() -> spare.taken.complete(false), spare.usableUntilNanos - scheduler.nanos());
-        var unused = grant.thenCompose(granted -> {
+        var _ = grant.thenCompose(granted -> {
                     spare.granted = granted;
                     return spare.taken.thenCompose(taken -> taken
                             ? spare.taken

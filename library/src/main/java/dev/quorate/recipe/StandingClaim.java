@@ -97,7 +97,7 @@ public final class StandingClaim {
 
     /** Makes the next claim after a pause, and only one, however often this is called. */
     private void replace(Claim claim, int failures) {
-        var unused = pauses.pause(failures)
+        var _ = pauses.pause(failures)
                 .thenRun(() -> steps.execute(() -> {
                     if (claim == current && (term == null || term.isDone())) {
                         term = null;
@@ -119,7 +119,7 @@ public final class StandingClaim {
 
     private void crash(Throwable cause) {
         if (FullHeap.note(cause)) {
-            var unused = pauses.pause(0).thenRun(this::recover);
+            var _ = pauses.pause(0).thenRun(this::recover);
         } else {
             end(cause);
         }

@@ -26,7 +26,7 @@ class ClaimsTest {
 
     @AfterEach
     void leavesNoTimerAndNoWatcher() {
-        var unused = claims.close();
+        var _ = claims.close();
         claims.abandon();
         assertThat(store.isIdle()).isTrue();
     }

@@ -34,7 +34,7 @@ class FullHeapTest {
     @Test
     void timerRunsAnInterruptedTaskAgainAndThenRecovers() {
         scheduler.afterFullHeap(() -> events.add("recovery"));
-        var unused = scheduler.schedule(() -> failOnceAndAdd("task"), 0);
+        var _ = scheduler.schedule(() -> failOnceAndAdd("task"), 0);
         Conditions.await("the recovery", () -> events.size() == 2);
         assertThat(events).containsExactly("task", "recovery");
     }
@@ -48,7 +48,7 @@ class FullHeapTest {
         try {
             scheduler.afterFullHeap(() -> {
                 new WorkLog(scheduler, () -> "the client").warn("resumes its work");
-                var unused = scheduler.schedule(() -> events.add("task"), 0);
+                var _ = scheduler.schedule(() -> events.add("task"), 0);
             });
             FullHeap.note(new OutOfMemoryError());
             Conditions.await("the task after the warning", () -> !events.isEmpty());

@@ -134,7 +134,7 @@ public final class LeasedStore implements Scheduler {
     Runnable timeOutNext(String method) {
         CompletableFuture<Void> arrival = new CompletableFuture<>();
         script(method, call -> {
-            var unused = arrival.thenCompose(arrived -> call.get());
+            var _ = arrival.thenCompose(arrived -> call.get());
             return CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception());
         });
         return () -> arrival.complete(null);
@@ -305,7 +305,7 @@ public final class LeasedStore implements Scheduler {
 
     CompletableFuture<Void> after(long millis) {
         CompletableFuture<Void> over = new CompletableFuture<>();
-        var unused = schedule(() -> over.complete(null), TimeUnit.MILLISECONDS.toNanos(millis));
+        var _ = schedule(() -> over.complete(null), TimeUnit.MILLISECONDS.toNanos(millis));
         return over;
     }
 

@@ -83,7 +83,7 @@ class LockQueuesTest {
         List<Waiter> local = lock(here, 2);
         Waiter later = call(elsewhere, true);
         assertThat(local.get(0).leave()).isNull();
-        var unused = owners.get(1).close();
+        var _ = owners.get(1).close();
         first.release();
         held(local.get(1));
         assertThat(later.ended()).isNotDone();
@@ -187,7 +187,7 @@ class LockQueuesTest {
         Runnable arrive = store.delayNext("grant");
         List<Integer> depths = new ArrayList<>();
         for (Waiter waiter : lock(here, 20)) {
-            var unused = waiter.ended().thenRun(() -> {
+            var _ = waiter.ended().thenRun(() -> {
                 depths.add(Thread.currentThread().getStackTrace().length);
                 held(waiter).release();
             });

@@ -95,7 +95,7 @@ final class ConfigPrefix {
     void follow(Quorate store, Runnable changed) {
         if (view == null) {
             try {
-                var unusedValue = store.get(prefix); // unlike a view, it says why it cannot connect
+                var _ = store.get(prefix); // unlike a view, it says why it cannot connect
             } catch (QuorateException e) {
                 denied = ofDefaultProfile && e.is(EtcdError.PERMISSION_DENIED); // a role need not cover such a prefix
                 if (denied) {

@@ -52,7 +52,7 @@ final class Connection {
             Future<?> timer = scheduler.schedule(
                     () -> fail(new EtcdException(StatusCode.UNAVAILABLE, "connection error: i/o timeout")),
                     timeout.toNanos());
-            var unused = established.whenComplete((ready, failure) -> timer.cancel(false));
+            var _ = established.whenComplete((ready, failure) -> timer.cancel(false));
         }
         channel.getState(true); // starts to connect
     }

@@ -96,7 +96,7 @@ public final class GrpcChannel implements Channel {
         }
         if (!address.startsWith("[")) {
             try {
-                var unused = new URI("//" + address).parseServerAuthority(); // as the resolver of grpc-java does
+                var _ = new URI("//" + address).parseServerAuthority(); // as the resolver of grpc-java does
             } catch (URISyntaxException e) {
                 throw new IllegalArgumentException("the host of endpoint " + endpoint + " is no valid DNS name, which"
                         + " may not have an underscore, for example; use an alias or the IP address");

@@ -61,9 +61,9 @@ public final class GrpcThreads implements AutoCloseable {
         lookups.shutdown();
         try {
             try { // a lookup may be opening a connection, which needs the loop
-                var unused = lookups.awaitTermination(JOIN_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = lookups.awaitTermination(JOIN_MILLIS, TimeUnit.MILLISECONDS);
             } finally {
-                var unused = loop.shutdownGracefully(0, JOIN_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = loop.shutdownGracefully(0, JOIN_MILLIS, TimeUnit.MILLISECONDS);
             }
             for (Thread thread : threads) {
                 thread.join(JOIN_MILLIS);

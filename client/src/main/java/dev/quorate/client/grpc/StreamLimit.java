@@ -26,7 +26,7 @@ final class StreamLimit {
 
     StreamLimit(Scheduler scheduler) {
         later = task -> {
-            var unused = scheduler.schedule(task, PAUSE_NANOS);
+            var _ = scheduler.schedule(task, PAUSE_NANOS);
         };
     }
 

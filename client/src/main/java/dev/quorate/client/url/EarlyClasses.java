@@ -31,7 +31,7 @@ final class EarlyClasses {
     static void initialize() {
         LogRecord warning = new LogRecord(Level.WARNING, "");
         warning.setThrown(new IllegalStateException());
-        var unused = new SimpleFormatter().format(warning);
+        var _ = new SimpleFormatter().format(warning);
         for (String name : NAMES) {
             try {
                 Class.forName(name);

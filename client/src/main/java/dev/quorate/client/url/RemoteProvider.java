@@ -87,7 +87,7 @@ public final class RemoteProvider implements StoreProvider {
                 .schedule(
                         () -> password.completeExceptionally(new TimeoutException()),
                         options.timeLimit().toNanos());
-        var unused = password.whenComplete((text, failure) -> timer.cancel(false));
+        var _ = password.whenComplete((text, failure) -> timer.cancel(false));
         return password;
     }
 

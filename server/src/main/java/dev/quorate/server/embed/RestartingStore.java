@@ -77,7 +77,7 @@ final class RestartingStore {
         try {
             store.attach(store.own(store.startFirst(limit)));
             // A class whose initialization runs out of memory stays unusable, so these are initialized now.
-            var unused = Recovery.after(new BootException(""), List.of(), false);
+            var _ = Recovery.after(new BootException(""), List.of(), false);
             store.thread.start();
         } catch (RuntimeException | Error e) {
             store.release();
@@ -102,7 +102,7 @@ final class RestartingStore {
 
     private RunningMember own(RunningMember launched) {
         member = launched;
-        var unused = launched.failure().thenAccept(cause -> {
+        var _ = launched.failure().thenAccept(cause -> {
             failure = cause;
             LockSupport.unpark(thread);
         });
@@ -182,7 +182,7 @@ final class RestartingStore {
                 waits.setAwaited("a majority of the members");
             }
             CompletableFuture<Void> ready = launched.ready();
-            var unused = ready.whenComplete((nothing, cause) -> LockSupport.unpark(thread));
+            var _ = ready.whenComplete((nothing, cause) -> LockSupport.unpark(thread));
             while (!ready.isDone() && failure == null && !closed) {
                 park(Long.MAX_VALUE);
             }

@@ -250,7 +250,7 @@ class RestartingStoreTest {
             closed.complete(null);
         });
         atWrite.set(new StackOverflowError());
-        var unused = catchThrowable(() -> store.put("k", ""));
+        var _ = catchThrowable(() -> store.put("k", ""));
 
         closed.get();
         assertThatCode(() -> open("").close()).doesNotThrowAnyException();

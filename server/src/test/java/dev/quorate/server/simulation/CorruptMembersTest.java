@@ -35,7 +35,7 @@ class CorruptMembersTest {
                     new ManualOperator(world, () -> world.others(null).forEach(one -> one.crashIn(0)));
             operator.pass(1_000);
             ServerProcess wrong = world.awaitLeader();
-            var unused = wrong.services().kv().put(PutRequest.of(WrongValue.KEY, WrongValue.RIGHT));
+            var _ = wrong.services().kv().put(PutRequest.of(WrongValue.KEY, WrongValue.RIGHT));
             operator.write(400);
             operator.remove(world.anyOther(wrong).host());
             ServerMember good = world.anyOther(wrong).host();

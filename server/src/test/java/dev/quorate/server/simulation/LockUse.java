@@ -36,7 +36,7 @@ final class LockUse implements Use {
     private Claim enqueue() {
         Bytes value = holds.newValue();
         Claim next = app.claims.enqueue(app.services, Bytes.utf8(name), value);
-        var unusedToo = next.revoked().thenRun(() -> holds.released(value));
+        var _ = next.revoked().thenRun(() -> holds.released(value));
         var _ = next.acquired().thenRun(() -> holds.acquired(app, name, next));
         app.when(next.acquired(), (key, failure) -> {
             if (closed) {

@@ -76,7 +76,7 @@ public final class HostResolver {
     private Pending start(String host, Pending started) {
         var _ = started.result()
                 .whenComplete((found, failure) -> started.doneOrSlow().complete(true));
-        var unusedTimeout = started.doneOrSlow().completeOnTimeout(false, SLOW_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = started.doneOrSlow().completeOnTimeout(false, SLOW_MILLIS, TimeUnit.MILLISECONDS);
         try {
             threads.execute(() -> lookUp(host, started.result()));
         } catch (RejectedExecutionException e) {
