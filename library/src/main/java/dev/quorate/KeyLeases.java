@@ -7,8 +7,10 @@ import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
 import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.namespace.Namespace;
@@ -89,13 +91,14 @@ final class KeyLeases {
         if (known.isEmpty()) {
             return;
         }
-        if (operation instanceof PutRequest put && !put.ignoreLease()) {
-            check(namespace.add(KeyRange.single(put.key())));
-        } else if (operation instanceof DeleteRangeRequest delete) {
-            check(namespace.add(delete.range()));
-        } else if (operation instanceof TxnRequest txn) {
-            txn.success().forEach(each -> written(namespace, each));
-            txn.failure().forEach(each -> written(namespace, each));
+        switch (operation) {
+            case PutRequest put when !put.ignoreLease() -> check(namespace.add(KeyRange.single(put.key())));
+            case DeleteRangeRequest delete -> check(namespace.add(delete.range()));
+            case TxnRequest txn -> {
+                txn.success().forEach(each -> written(namespace, each));
+                txn.failure().forEach(each -> written(namespace, each));
+            }
+            case PutRequest _, RangeRequest _, EmptyOp _ -> {}
         }
     }
 

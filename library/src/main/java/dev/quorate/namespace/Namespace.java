@@ -9,6 +9,7 @@ import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.DeleteRangeResponse;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.Events;
 import dev.quorate.api.model.KeyRange;
@@ -59,7 +60,7 @@ public record Namespace(Bytes prefix) {
             return call.thenApply(change);
         }
         CompletableFuture<B> result = new CompletableFuture<>();
-        var unused = call.thenApply(change).whenComplete((value, failure) -> {
+        var _ = call.thenApply(change).whenComplete((value, failure) -> {
             if (failure == null) {
                 result.complete(value);
             } else {
@@ -138,17 +139,14 @@ public record Namespace(Bytes prefix) {
     private List<RequestOp> add(List<RequestOp> operations) {
         List<RequestOp> changed = new ArrayList<>();
         for (RequestOp operation : operations) {
-            if (operation instanceof RangeRequest range) {
-                changed.add(add(range));
-            } else if (operation instanceof PutRequest put) {
-                changed.add(add(put));
-            } else if (operation instanceof DeleteRangeRequest delete) {
-                changed.add(add(delete));
-            } else if (operation instanceof TxnRequest txn) {
-                changed.add(add(txn));
-            } else {
-                changed.add(operation);
-            }
+            changed.add(
+                    switch (operation) {
+                        case RangeRequest range -> add(range);
+                        case PutRequest put -> add(put);
+                        case DeleteRangeRequest delete -> add(delete);
+                        case TxnRequest txn -> add(txn);
+                        case EmptyOp empty -> empty;
+                    });
         }
         return changed;
     }
@@ -186,15 +184,13 @@ public record Namespace(Bytes prefix) {
     TxnResponse remove(TxnResponse response) {
         List<ResponseOp> responses = new ArrayList<>();
         for (ResponseOp each : response.responses()) {
-            if (each instanceof RangeResponse range) {
-                responses.add(remove(range));
-            } else if (each instanceof PutResponse put) {
-                responses.add(remove(put));
-            } else if (each instanceof DeleteRangeResponse delete) {
-                responses.add(remove(delete));
-            } else if (each instanceof TxnResponse txn) {
-                responses.add(remove(txn));
-            }
+            responses.add(
+                    switch (each) {
+                        case RangeResponse range -> remove(range);
+                        case PutResponse put -> remove(put);
+                        case DeleteRangeResponse delete -> remove(delete);
+                        case TxnResponse txn -> remove(txn);
+                    });
         }
         return new TxnResponse(response.header(), response.succeeded(), responses);
     }

@@ -7,6 +7,7 @@ import dev.quorate.api.inbound.Delegate;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareTarget;
 import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.EmptyOp;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
@@ -83,20 +84,20 @@ record Permissions(Delegate caller) {
         private @Nullable JournalEntry entry;
 
         void add(RequestOp operation) {
-            if (operation instanceof PutRequest put) {
-                addPut(put);
-            } else if (operation instanceof DeleteRangeRequest delete) {
-                if (!NodePath.isMetadata(delete.range().key())) {
-                    written.add(delete.range());
+            switch (operation) {
+                case PutRequest put -> addPut(put);
+                case DeleteRangeRequest delete
+                when !NodePath.isMetadata(delete.range().key()) -> written.add(delete.range());
+                case TxnRequest txn -> {
+                    txn.compares().stream()
+                            .filter(compare -> compare.target() != CompareTarget.VERSION) // existence
+                            .map(Compare::range)
+                            .filter(range -> !NodePath.isMetadata(range.key()))
+                            .forEach(compared::add);
+                    txn.success().forEach(this::add);
+                    txn.failure().forEach(this::add);
                 }
-            } else if (operation instanceof TxnRequest txn) {
-                txn.compares().stream()
-                        .filter(compare -> compare.target() != CompareTarget.VERSION) // existence
-                        .map(Compare::range)
-                        .filter(range -> !NodePath.isMetadata(range.key()))
-                        .forEach(compared::add);
-                txn.success().forEach(this::add);
-                txn.failure().forEach(this::add);
+                case DeleteRangeRequest _, RangeRequest _, EmptyOp _ -> {}
             }
         }
 
