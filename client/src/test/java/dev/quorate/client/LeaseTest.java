@@ -10,6 +10,7 @@ import dev.quorate.client.FakeChannel.State;
 import dev.quorate.recipe.LeaseKeeper;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,7 +108,8 @@ class LeaseTest {
     void neverAnswersWithARenewalThatWasSentBeforeTheCall() {
         cluster.await(client.leases().keepAlive(1), 10);
         Leases leases = client.leases();
-        cluster.await(CompletableFuture.allOf(leases.keepAlive(1), leases.keepAlive(1), leases.keepAlive(1)), 10);
+        var renewals = Stream.generate(() -> leases.keepAlive(1)).limit(3);
+        cluster.await(CompletableFuture.allOf(renewals.toArray(CompletableFuture<?>[]::new)), 10);
         assertThat(cluster.a.last().requests)
                 .as("the last two calls share a request")
                 .hasSize(3);

@@ -68,7 +68,7 @@ class UnaryCallsTest {
     void backsOffAndWarnsOnceWhileNothingIsReachable() {
         cluster.setAll(State.DOWN);
         for (int i = 0; i < 100; i++) {
-            var unused = client.kv().range(GET);
+            var _ = client.kv().range(GET);
         }
         EtcdException failure = cluster.failure(client.kv().put(PUT), 10_000);
         assertThat(failure.is(EtcdError.CONTEXT_DEADLINE_EXCEEDED)).isTrue();
@@ -250,7 +250,8 @@ class UnaryCallsTest {
         Kv kv = cluster.clientWithUser().kv();
         cluster.await(kv.put(PUT), 10);
         cluster.expireTokens();
-        cluster.await(CompletableFuture.allOf(kv.put(PUT), kv.put(PUT), kv.range(GET)), 20);
+        var first = kv.put(PUT);
+        cluster.await(CompletableFuture.allOf(first, kv.put(PUT), kv.range(GET)), 20);
         assertThat(cluster.logins).isEqualTo(2);
         assertThat(cluster.history).hasSize(3);
     }

@@ -128,7 +128,7 @@ public final class SrvLookup {
         searchDomains.stream().filter(domain -> !domain.equals(".")).forEach(domain -> names.add(name + "." + domain));
         long dots = name.chars().filter(each -> each == '.').count();
         names.add(dots >= dotsMin ? 0 : names.size(), name);
-        return names;
+        return List.copyOf(names);
     }
 
     /** Queries one name. This use of JNDI is safe: the context is DNS, and only records are read. */
