@@ -77,7 +77,7 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
         next = 0;
         more = response.more() && !page.isEmpty();
         if (more) {
-            rest = new KeyRange(page.get(page.size() - 1).key().concat(ZERO), rest.end());
+            rest = new KeyRange(page.getLast().key().concat(ZERO), rest.end());
             limit = PageSizes.after(page);
         } else {
             retention.release();

@@ -26,7 +26,7 @@ record Calls(Session session, @Nullable String token, long limitNanos, ResponseM
 
     /** Converts a duration so that sums with the time cannot overflow. */
     static long nanos(Duration duration) {
-        return Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(duration), Long.MAX_VALUE / 4));
+        return Math.clamp(TimeUnit.NANOSECONDS.convert(duration), 0, Long.MAX_VALUE / 4);
     }
 
     Calls as(@Nullable String callerToken) {

@@ -297,9 +297,7 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
         } else {
             // The header of a response with events can be ahead of them.
             watcher.reach(
-                    events.isEmpty()
-                            ? header.revision()
-                            : events.get(events.size() - 1).kv().modRevision());
+                    events.isEmpty() ? header.revision() : events.getLast().kv().modRevision());
         }
         emit(copy(response, watcher.id, false, events));
     }

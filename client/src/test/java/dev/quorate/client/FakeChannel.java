@@ -75,7 +75,7 @@ final class FakeChannel implements Channel {
     }
 
     FakeCall last() {
-        return calls.get(calls.size() - 1);
+        return calls.getLast();
     }
 
     private void later(Runnable work) {

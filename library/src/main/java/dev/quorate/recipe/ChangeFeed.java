@@ -266,7 +266,7 @@ public final class ChangeFeed implements AutoCloseable {
         // The header of a response with events can be ahead of them.
         long revision = events.isEmpty()
                 ? response.header().revision()
-                : events.get(events.size() - 1).kv().modRevision();
+                : events.getLast().kv().modRevision();
         if (events.isEmpty() && revision < seen.revision()) {
             if (remote) {
                 check(0);

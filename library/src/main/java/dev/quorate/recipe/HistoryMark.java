@@ -37,7 +37,7 @@ record HistoryMark(long clusterId, long revision, @Nullable Event last) {
         if (events.isEmpty()) {
             return new HistoryMark(clusterId, reached, last);
         }
-        Event latest = events.get(events.size() - 1);
+        Event latest = events.getLast();
         // Nested transactions can create and delete a key in one revision, which no read shows.
         boolean invisible = latest.type() == EventType.DELETE
                 && events.stream().anyMatch(each -> each.type() == EventType.PUT && isSame(each.kv(), latest.kv()));

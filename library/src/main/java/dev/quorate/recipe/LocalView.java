@@ -134,7 +134,7 @@ public final class LocalView implements AutoCloseable {
             return waiter;
         }
         steps.execute(() -> enqueue(revision, waiter));
-        var unused = waiter.whenComplete((done, failure) -> steps.execute(() -> forget(revision)));
+        var _ = waiter.whenComplete((done, failure) -> steps.execute(() -> forget(revision)));
         return waiter;
     }
 
@@ -183,7 +183,7 @@ public final class LocalView implements AutoCloseable {
     /** The caller may have its revision from a new history before the watch has noticed that. */
     private void confirm(long revision, CompletableFuture<Void> waiter) {
         long list = lists;
-        var unused = check().whenComplete((same, failure) -> steps.execute(() -> {
+        var _ = check().whenComplete((same, failure) -> steps.execute(() -> {
             Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
             if (list != lists || ended.isDone()) {
                 enqueue(revision, waiter);
@@ -193,7 +193,7 @@ public final class LocalView implements AutoCloseable {
                 onReplaced(cause);
                 enqueue(revision, waiter);
             } else if (Transients.ofCheck(cause)) {
-                var unusedToo = scheduler.schedule(
+                var _ = scheduler.schedule(
                         () -> steps.execute(() -> enqueue(revision, waiter)), Transients.watchPauseNanos(3));
             } else {
                 waiter.completeExceptionally(cause);
@@ -217,7 +217,7 @@ public final class LocalView implements AutoCloseable {
     }
 
     private void failAtEnd(CompletableFuture<Void> future) {
-        var unused = ended.whenComplete((closed, cause) -> future.completeExceptionally(
+        var _ = ended.whenComplete((closed, cause) -> future.completeExceptionally(
                 cause == null ? new EtcdException(StatusCode.CANCELED, "the view is closed") : cause));
     }
 
@@ -387,7 +387,7 @@ public final class LocalView implements AutoCloseable {
                                     .countOnly(true)
                                     .build());
                     probe = read;
-                    var unused = read.thenRun(() -> lastContact = scheduler.now());
+                    var _ = read.thenRun(() -> lastContact = scheduler.now());
                 }
             });
         }
@@ -441,7 +441,7 @@ public final class LocalView implements AutoCloseable {
             count += page.kvs().size();
             if (page.more()) {
                 limit = PageSizes.after(page.kvs());
-                nextKey = page.kvs().get(page.kvs().size() - 1).key().concat(KeyRange.FROM_KEY);
+                nextKey = page.kvs().getLast().key().concat(KeyRange.FROM_KEY);
             } else {
                 deleteBefore(null);
             }

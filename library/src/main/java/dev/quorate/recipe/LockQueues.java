@@ -91,7 +91,7 @@ public final class LockQueues {
 
         private void end(@Nullable Throwable failure) {
             for (CompletableFuture<Void> each : List.of(ended, answered)) {
-                var unused = failure == null ? each.complete(null) : each.completeExceptionally(failure);
+                var _ = failure == null ? each.complete(null) : each.completeExceptionally(failure);
             }
         }
     }
@@ -206,9 +206,8 @@ public final class LockQueues {
 
         /** A spare lease may have gone, so the first retry takes a new lease at once. Further retries back off. */
         private void start(Claim claim, Claims owner, int failures) {
-            var unused =
-                    claim.acquired().whenComplete((key, failure) -> submit(queue -> queue.onOutcome(claim, failure)));
-            var unusedToo = claim.entered().thenRun(() -> submit(queue -> queue.onEntered(claim)));
+            var _ = claim.acquired().whenComplete((key, failure) -> submit(queue -> queue.onOutcome(claim, failure)));
+            var _ = claim.entered().thenRun(() -> submit(queue -> queue.onEntered(claim)));
             Runnable enqueue = () -> claim.enqueue(
                     target.name, target.holderName, owner.ttlSeconds(), () -> beforeWrite(claim), failures == 0);
             if (failures < 2) {
@@ -278,7 +277,7 @@ public final class LockQueues {
             remove(winner, null);
             answer(List.copyOf(unanswered));
             effects.add(() -> {
-                var unused = claim.revoked()
+                var _ = claim.revoked()
                         .whenComplete((done, ignored) -> change(target, queue -> {
                             queue.holder = queue.holder == claim ? null : queue.holder;
                         }));

@@ -47,7 +47,7 @@ final class SystemScheduler implements Scheduler {
     @Override
     public synchronized Future<?> schedule(Runnable work, long delayNanos) {
         busyNanos = nanos();
-        Task task = new Task(work, busyNanos + Math.max(0, Math.min(delayNanos, Long.MAX_VALUE / 2)), scheduled++);
+        Task task = new Task(work, busyNanos + Math.clamp(delayNanos, 0, Long.MAX_VALUE / 2), scheduled++);
         startThread();
         tasks.add(task);
         if (task.dueNanos - wakeNanos < 0) { // so the timeouts of one call after another wake no thread

@@ -36,7 +36,7 @@ class LocalViewTest {
     });
 
     private List<String> lastCall() {
-        return calls.get(calls.size() - 1).stream()
+        return calls.getLast().stream()
                 .map(event -> (event.type() == EventType.DELETE ? "-" : "")
                         + event.kv().key().toUtf8())
                 .toList();
@@ -201,7 +201,7 @@ class LocalViewTest {
         if (choice < 20) {
             store.write((random.nextBoolean() ? "-a" : "a") + random.nextInt(5), "a" + (5 + random.nextInt(3)));
         } else if (choice < 25) {
-            var unused = view.await(store.write("b"));
+            var _ = view.await(store.write("b"));
         } else if (choice < 28) {
             store.compactRevision = store.revision;
         } else if (choice < 35) {

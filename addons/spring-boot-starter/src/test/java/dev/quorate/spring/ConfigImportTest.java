@@ -92,7 +92,7 @@ class ConfigImportTest {
     @AfterEach
     void close() throws Exception {
         while (!open.isEmpty()) {
-            open.remove(open.size() - 1).close();
+            open.removeLast().close();
         }
     }
 

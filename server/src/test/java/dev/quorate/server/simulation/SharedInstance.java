@@ -136,8 +136,7 @@ final class SharedInstance {
         member.applyParts().applier().prepend(Observer::new);
         SpaceReclaimer space = SpaceReclaimer.ofInstance(member, Volume.UNLIMITED, environment);
         space.enable(() -> published, new HistoryLimit.State());
-        var unusedTicks =
-                timer.scheduleWithFixedDelay(() -> space.tick(clock.monotonicNanos()), 0, 250, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(() -> space.tick(clock.monotonicNanos()), 0, 250, TimeUnit.MILLISECONDS);
         log.start();
         var _ = log.ready().thenComposeAsync(joined -> member.publish(), pool).thenRun(() -> published = true);
     }

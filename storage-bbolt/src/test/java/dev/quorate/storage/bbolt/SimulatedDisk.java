@@ -107,9 +107,7 @@ final class SimulatedDisk implements Disk {
 
         byte[] sector(long number) {
             List<byte[]> versions = written.get(number);
-            return versions == null
-                    ? synced.getOrDefault(number, new byte[SECTOR_BYTES])
-                    : versions.get(versions.size() - 1);
+            return versions == null ? synced.getOrDefault(number, new byte[SECTOR_BYTES]) : versions.getLast();
         }
 
         void read(long offset, byte[] into) {
@@ -131,7 +129,7 @@ final class SimulatedDisk implements Disk {
         }
 
         void sync() {
-            written.forEach((number, versions) -> synced.put(number, versions.get(versions.size() - 1)));
+            written.forEach((number, versions) -> synced.put(number, versions.getLast()));
             written.clear();
             syncedLength = length;
         }
