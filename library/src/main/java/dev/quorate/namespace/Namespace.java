@@ -67,7 +67,7 @@ public record Namespace(Bytes prefix) {
                 result.completeExceptionally(EtcdException.causeOf(failure));
             }
         });
-        unused = result.whenComplete((value, failure) -> {
+        var _ = result.whenComplete((value, failure) -> {
             if (result.isCancelled()) {
                 call.cancel(false);
             }

@@ -40,7 +40,7 @@ class CorruptMembersTest {
             operator.remove(world.anyOther(wrong).host());
             ServerMember good = world.anyOther(wrong).host();
             WrongValue.plant(wrong);
-            unused = wrong.services().kv().put(new PutRequest(WrongValue.KEY, Bytes.EMPTY, 0, false, true, false));
+            var _ = wrong.services().kv().put(new PutRequest(WrongValue.KEY, Bytes.EMPTY, 0, false, true, false));
             operator.pass(12_000);
             assertThat(subjects(wrong, ProblemCode.HASHES_DIFFER)).containsExactly(good.id());
 
