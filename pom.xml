@@ -393,6 +393,9 @@
             <id>environment</id><goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
+                <!-- For a build that leaves out the root, and with it the execution "tools". -->
+                <requireJavaVersion><version>[25,)</version></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
                 <banDuplicatePomDependencyVersions/>
                 <dependencyConvergence/>
               </rules>
