@@ -116,7 +116,7 @@
     <vertx.version>5.2.5</vertx.version>
 
     <javadoc.strict>true</javadoc.strict> <!-- whether a warning of javadoc is an error -->
-    <!-- Set this to -Xlint:all to see all warnings of a module at once. -->
+    <!-- Set this to -Xlint:-options to see all warnings of a module at once. -->
     <compiler.werror>-Werror</compiler.werror>
     <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.jvm.access}</argLine> <!-- for the JVMs of tests, which run for seconds -->
     <!-- RocksDB, bbolt's file lock and Netty call native code, and Netty uses sun.misc.Unsafe. -->
