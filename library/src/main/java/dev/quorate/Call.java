@@ -9,7 +9,6 @@ import dev.quorate.recipe.Turns;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -102,7 +101,7 @@ final class Call {
         CompletableFuture<T> attempt =
                 request.apply(endsByItself && waited ? context.kvWithin(nanosLeft()) : context.kv());
         try {
-            return endsByItself || attempt.isDone() ? attempt.get() : attempt.get(nanosLeft(), TimeUnit.NANOSECONDS);
+            return endsByItself || attempt.isDone() ? Turns.await(attempt) : Turns.await(attempt, nanosLeft());
         } catch (InterruptedException e) {
             attempt.cancel(false);
             throw Context.interrupted(e, write);

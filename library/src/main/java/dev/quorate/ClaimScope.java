@@ -10,7 +10,6 @@ import dev.quorate.recipe.WorkLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -87,7 +86,7 @@ final class ClaimScope implements Tracked {
     static boolean await(CompletableFuture<?> future, long nanos) {
         boolean interrupted = Thread.interrupted();
         try {
-            future.handle((done, failure) -> true).get(nanos, TimeUnit.NANOSECONDS);
+            Turns.await(future.handle((_, _) -> true), nanos);
         } catch (InterruptedException e) {
             interrupted = true;
             return false;

@@ -167,7 +167,7 @@ final class Context {
      */
     <T> T await(CompletableFuture<T> future) throws InterruptedException {
         try {
-            return future.get();
+            return Turns.await(future);
         } catch (InterruptedException e) {
             future.cancel(false);
             throw e;
@@ -186,10 +186,10 @@ final class Context {
                     timer.cancel(false);
                     over.complete(true);
                 });
-                over.get();
+                Turns.await(over);
                 return future.get(0, TimeUnit.NANOSECONDS);
             }
-            return future.get(nanos, TimeUnit.NANOSECONDS);
+            return Turns.await(future, nanos);
         } catch (InterruptedException | TimeoutException e) {
             future.cancel(false);
             throw e;

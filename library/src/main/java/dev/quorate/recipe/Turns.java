@@ -9,13 +9,20 @@ import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -50,18 +57,65 @@ public final class Turns {
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicInteger taken = new AtomicInteger();
     private final Set<Waiter> waiting = new ConcurrentSkipListSet<>();
+    private final Map<Waiter, Future<?>> outcomes = new ConcurrentSkipListMap<>(); // of those that a callback ends
 
     public Turns(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 
-    /** Sets whether the calls that this thread begins take their turns without waiting. */
+    /** Sets whether this thread's blocking requests, and the other calls that it begins, take turns without waiting. */
     public static void setExempt(boolean exempt) {
         if (exempt) {
             EXEMPT.set(true);
         } else {
             EXEMPT.remove();
         }
+    }
+
+    public static boolean isExempt() {
+        return EXEMPT.get() != null;
+    }
+
+    /**
+     * Like {@link CompletableFuture#get()}, but runs no other tasks of a {@link ForkJoinPool} meanwhile. On top of this
+     * thread's stack, they could wait for a turn or a lock that the thread has, or is granted.
+     */
+    public static <T> T await(CompletableFuture<T> future) throws InterruptedException, ExecutionException {
+        parkIfWorker(future, NO_LIMIT);
+        return future.get();
+    }
+
+    /** Like {@link #await(CompletableFuture)}, with a timeout. */
+    public static <T> T await(CompletableFuture<T> future, long nanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return future.get(parkIfWorker(future, nanos) ? 0 : nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns whether it has waited. The pool may start another worker for that time. */
+    private static boolean parkIfWorker(CompletableFuture<?> future, long nanos) throws InterruptedException {
+        if (future.isDone() || !ForkJoinTask.inForkJoinPool()) {
+            return false;
+        }
+        CountDownLatch done = new CountDownLatch(1);
+        var _ = future.whenComplete((_, _) -> done.countDown());
+        ForkJoinPool.ManagedBlocker blocker = new ForkJoinPool.ManagedBlocker() {
+            @Override
+            public boolean block() throws InterruptedException {
+                var _ = done.await(nanos, TimeUnit.NANOSECONDS);
+                return true;
+            }
+
+            @Override
+            public boolean isReleasable() {
+                return future.isDone();
+            }
+        };
+        try {
+            ForkJoinPool.managedBlock(blocker);
+        } catch (RejectedExecutionException _) {
+            blocker.block(); // the pool has no spare worker left
+        }
+        return true;
     }
 
     /** Returns the number of turns that a request takes. */
@@ -93,7 +147,8 @@ public final class Turns {
                 && known.reason().equals(OVERDUE);
     }
 
-    private static EtcdException overdue() {
+    /** Returns the failure of a request that has waited too long for its turn. */
+    public static EtcdException overdue() {
         return EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception().refused(OVERDUE);
     }
 
@@ -112,6 +167,16 @@ public final class Turns {
         for (Waiter waiter : waiting) {
             waiter.failIfClosed();
         }
+    }
+
+    /** Frees the turns of the requests that have ended; see {@link FullHeap}. */
+    public void recover() {
+        outcomes.forEach((waiter, outcome) -> {
+            if (outcome.isDone()) {
+                waiter.leave();
+            }
+        });
+        dispatch();
     }
 
     private boolean tryTake(int count) {
@@ -143,9 +208,12 @@ public final class Turns {
     /** The place of one call in the order, which all of its requests share. */
     public final class Place {
         private final long number = numbers.getAndIncrement();
-        private final boolean exempt = EXEMPT.get() != null;
+        private final boolean beganExempt = isExempt(); // any thread may call send
         private final BooleanSupplier closed;
-        private long patienceNanos = NO_LIMIT; // guarded by this
+        private long waitedNanosMax = NO_LIMIT; // guarded by this, like the fields below
+        private long waitedNanos;
+        private long countedUntilNanos;
+        private int waits;
 
         private Place(BooleanSupplier closed) {
             this.closed = closed;
@@ -153,6 +221,10 @@ public final class Turns {
 
         /** Takes turns if that needs no wait. If so, {@link #release} must follow. */
         public boolean tryTake(int count) {
+            return tryTake(count, isExempt());
+        }
+
+        private boolean tryTake(int count, boolean exempt) {
             if (exempt) {
                 taken.addAndGet(count);
                 return true;
@@ -171,7 +243,7 @@ public final class Turns {
             boolean kept = false;
             try {
                 waiter.enqueue();
-                waiter.granted.get(nanos, TimeUnit.NANOSECONDS);
+                await(waiter.granted, nanos);
                 waiter.requireTimely(scheduler.nanos() - start < nanos);
                 kept = true;
             } catch (TimeoutException _) {
@@ -193,17 +265,24 @@ public final class Turns {
 
         /** Lets the later requests of {@link #send} wait for this long in total. At first there is no limit. */
         public synchronized void limitWaits(long nanos) {
-            patienceNanos = nanos;
+            waitedNanosMax = waitedNanos + nanos;
         }
 
-        void waitWithoutLimit() {
-            limitWaits(NO_LIMIT);
+        synchronized void waitWithoutLimit() {
+            waitedNanosMax = NO_LIMIT;
         }
 
-        /** Returns how much longer the call may wait. */
-        private synchronized long spend(long nanos) {
-            patienceNanos -= patienceNanos == NO_LIMIT ? 0 : nanos;
-            return patienceNanos;
+        /** Returns how long the requests of {@link #send} have waited until now. */
+        synchronized long waitedNanos() {
+            return waitedNanos + (waits == 0 ? 0 : scheduler.nanos() - countedUntilNanos);
+        }
+
+        /** Notes the start or the end of a wait, and returns how much longer the call may wait. */
+        private synchronized long addWaits(int change) {
+            waitedNanos = waitedNanos();
+            countedUntilNanos = scheduler.nanos();
+            waits += change;
+            return waitedNanosMax - waitedNanos;
         }
 
         /**
@@ -213,27 +292,24 @@ public final class Turns {
          * answered at once would nest without bound.
          */
         <T> CompletableFuture<T> send(int count, Supplier<CompletableFuture<T>> request) {
-            if (tryTake(count)) {
+            Waiter waiter = new Waiter(this, count);
+            if (tryTake(count, beganExempt)) {
                 try {
-                    CompletableFuture<T> response = request.get();
-                    var _ = response.whenComplete((_, _) -> release(count));
-                    return response;
+                    waiter.granted.complete(true);
+                    return waiter.leaveAfter(request.get());
                 } catch (RuntimeException | Error e) {
-                    release(count);
+                    waiter.leave();
                     throw e;
                 }
             }
-            long start = scheduler.nanos();
-            Waiter waiter = new Waiter(this, count);
-            CompletableFuture<T> result = new CompletableFuture<>();
+            CompletableFuture<T> result = waiter.leaveAfter(new CompletableFuture<>());
             Future<?> timer = scheduler.schedule(
-                    () -> waiter.granted.completeExceptionally(overdue()), Math.min(spend(0), NO_LIMIT / 4));
-            var _ = result.whenComplete((_, _) -> waiter.leave());
+                    () -> waiter.granted.completeExceptionally(overdue()), Math.min(addWaits(1), NO_LIMIT / 4));
             var _ = waiter.granted.whenComplete((_, _) -> timer.cancel(false));
             var _ = waiter.granted
                     .handleAsync(
                             (_, failure) -> {
-                                boolean timely = spend(scheduler.nanos() - start) > 0;
+                                boolean timely = addWaits(-1) > 0;
                                 if (failure != null) {
                                     result.completeExceptionally(failure);
                                 } else if (!result.isDone()) {
@@ -258,11 +334,12 @@ public final class Turns {
         }
     }
 
-    /** A request that waits. Once it is granted its turns, it has them until it leaves. */
+    /** A request that waits, or does not block. Once it is granted its turns, it has them until it leaves. */
     private final class Waiter implements Comparable<Waiter> {
         final CompletableFuture<Boolean> granted = new CompletableFuture<>();
         final int count;
         private final Place place;
+        private final AtomicBoolean released = new AtomicBoolean();
         private final long number = numbers.getAndIncrement();
 
         Waiter(Place place, int count) {
@@ -295,13 +372,21 @@ public final class Turns {
             }
         }
 
-        /** Leaves the queue, or gives the turns back. Called at most once. */
+        <T> CompletableFuture<T> leaveAfter(CompletableFuture<T> outcome) {
+            outcomes.put(this, outcome);
+            var _ = outcome.whenComplete((_, _) -> leave());
+            return outcome;
+        }
+
+        /** Leaves the queue, or gives the turns back. A further call changes nothing. */
         void leave() {
-            if (granted.complete(false) || granted.isCompletedExceptionally()) {
+            granted.complete(false);
+            if (granted.isCompletedExceptionally() || !granted.join()) {
                 waiting.remove(this);
-            } else {
+            } else if (!released.getAndSet(true)) {
                 place.release(count);
             }
+            outcomes.remove(this);
         }
 
         @Override
