@@ -17,6 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A key that exists while its client lives. */
 final class RegisteredKey implements Registration {
@@ -28,6 +29,8 @@ final class RegisteredKey implements Registration {
     private final Lock writing = new ReentrantLock();
     private volatile CompletableFuture<Bytes> value; // incomplete while a new one is written
     private volatile long lease; // the latest; 0 before the first grant
+    private volatile @Nullable Claim leased; // the claim of that lease
+    private volatile boolean sentEarlier; // by a claim before it
 
     private RegisteredKey(Context context, Bytes key, Bytes value) {
         this.context = context;
@@ -53,10 +56,10 @@ final class RegisteredKey implements Registration {
             return started;
         } catch (InterruptedException e) {
             scope.close(0);
-            throw Context.interrupted(e, true);
+            throw Context.interrupted(e, started.wasSent());
         } catch (TimeoutException e) {
             scope.close(0);
-            throw context.timeout(started.lease != 0); // without a lease, the key was not sent
+            throw context.timeout(started.wasSent());
         } catch (QuorateException e) {
             scope.close(0);
             context.requireOpen();
@@ -64,7 +67,14 @@ final class RegisteredKey implements Registration {
         }
     }
 
+    private boolean wasSent() {
+        Claim claim = leased;
+        return sentEarlier || (claim != null && claim.wasSent());
+    }
+
     private void onLease(Claim claim, long id) {
+        sentEarlier = wasSent();
+        leased = claim;
         lease = id;
         context.client().registrations.put(id, this);
         var _ = claim.revoked()
