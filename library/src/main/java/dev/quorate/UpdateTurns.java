@@ -3,6 +3,7 @@ package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.Scheduler;
+import dev.quorate.recipe.Turns;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -68,7 +69,7 @@ final class UpdateTurns {
                 return false;
             }
             close(); // leaves a dissolved queue
-            if (HELD.get() != null) {
+            if (HELD.get() != null || Turns.isExempt()) { // the calls in the queue may wait behind all others
                 return false;
             }
             Queue queue;
