@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
@@ -49,9 +50,12 @@ final class ExpiringPut {
         this.context = context;
         storedKey = context.storedKey(put.key());
         Leases leases = context.client().store.services().leases(); // a namespace would hide other keys of a lease
+        AtomicBoolean checked = new AtomicBoolean();
         // A grant changes no key, so it is repeated and fails like a read.
         long lease = grants.await(() -> {
-                    context.client().keyLeases.checkInTurn(); // not earlier, or all waiting calls would check at once
+                    if (!checked.getAndSet(true)) { // not earlier, or all waiting calls would check at once
+                        context.client().keyLeases.checkInTurn();
+                    }
                     return leases.grant(new LeaseGrantRequest(seconds, newId(mark(storedKey))));
                 })
                 .id();
