@@ -4,6 +4,7 @@ package dev.quorate;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.Claim;
 import dev.quorate.recipe.LockQueues;
+import dev.quorate.recipe.Turns;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -19,6 +20,9 @@ final class Locking {
 
     /** The same from the first lock call of a remote client on, which may have to load classes, connect and log in. */
     private static final long FIRST_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** Shortest time between two looks at a call that waits for its turn. */
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final Bytes PROCESS_NAME = Bytes.utf8(ProcessHandle.current().pid() + "@" + HostName.find());
 
@@ -57,13 +61,11 @@ final class Locking {
         long firstNanos = client.firstLockNanos(startNanos);
         long leastNanos =
                 Math.max(ANSWER_NANOS, client.store.remote() ? firstNanos - startNanos + FIRST_ANSWER_NANOS : 0);
-        long answerNanos =
-                waitNanos == 0 ? client.limitNanos : Math.max(waitNanos, Math.min(leastNanos, client.limitNanos));
         LockQueues.Target lock = new LockQueues.Target(context.storedKey(Bytes.EMPTY), name, PROCESS_NAME);
         LockQueues.Waiter waiter =
                 scope.claims.await(client.lockQueues, lock, context.services(), () -> left(waitNanos) > 0);
         try {
-            context.await(waiter.answered(), left(answerNanos));
+            awaitAnswer(waiter, waitNanos, waitNanos == 0 ? client.limitNanos : leastNanos);
             context.await(waiter.ended(), left(waitNanos));
         } catch (TimeoutException e) {
             // A lock that has arrived meanwhile is still taken: under load, the first waiter is always at its timeout.
@@ -78,6 +80,30 @@ final class Locking {
         }
         var _ = claim.revoked().whenComplete((done, failure) -> scope.close(0));
         return new ClaimHold(claim, scope);
+    }
+
+    /**
+     * Waits until the lock is acquired or known to be taken. The claim's waits for turns do not count towards the time
+     * of the store. They are limited here, because the claim may also serve callers that wait without a limit.
+     */
+    private void awaitAnswer(LockQueues.Waiter waiter, long waitNanos, long storeNanos)
+            throws InterruptedException, TimeoutException {
+        long limitNanos = context.client().limitNanos;
+        long patienceNanos = waitNanos == Long.MAX_VALUE ? Long.MAX_VALUE : limitNanos / 2;
+        while (true) {
+            long waited = waiter.waitedNanos();
+            long left = left(Math.max(waitNanos, Math.min(storeNanos + waited, limitNanos)));
+            try {
+                context.await(waiter.answered(), Math.max(CHECK_NANOS, Math.min(left, patienceNanos - waited)));
+                return;
+            } catch (TimeoutException e) {
+                if (waiter.waitedNanos() >= patienceNanos) {
+                    throw context.failureInOutage(Turns.overdue(), false);
+                } else if (left <= 0) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private long left(long nanos) {

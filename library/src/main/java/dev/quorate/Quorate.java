@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  * wait for their turn, in the order in which they began. The wait counts towards the time limit. A call that has waited
  * for half of that fails without sending its request, and so does one that is interrupted or whose store is closed. Its
  * outcome is then unknown only if that of an earlier attempt was. Lease renewals, releases, watches, views, the calls
- * of their listeners, and {@link #services} never wait for a turn.
+ * of their listeners, and {@link #services} never wait for a turn. A listener can still wait for another caller that
+ * does: one that writes the same registered key, or that has asked for the same lock before it. {@link #lock(String)}
+ * and {@link #lead(String, String, LeaderTask)} have no time limit, so they wait for their turns however long it takes.
  */
 @API(status = API.Status.STABLE)
 public interface Quorate extends AutoCloseable {
@@ -351,11 +353,12 @@ public interface Quorate extends AutoCloseable {
      * Like {@link #lock(String)}, but gives up after some time, and then leaves no key behind. However short the wait
      * is, the store gets 500 ms to grant a free lock, and a remote one gets 3 s from the first lock call on, to
      * connect. A call that gives up waits up to 500 ms more for the deletion of its key, which then continues in the
-     * background.
+     * background. A wait for a turn behind other calls of this client does not use up the time of the store.
      *
      * @param wait zero or less not to wait for another holder or waiter. Such a call takes no place in the queue. It
      *     gives the store the {@linkplain QuorateBuilder#timeLimit time limit} to answer, and 2 s to delete its key
      * @return empty if the lock was not free in time, or the store has not answered
+     * @throws QuorateException if the call has waited for its turn for half of the time limit
      */
     default Optional<Hold> tryLock(String name, Duration wait) throws InterruptedException {
         return tryLock(Arguments.utf8(name, "name"), wait);

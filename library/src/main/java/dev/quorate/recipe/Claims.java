@@ -111,6 +111,10 @@ public final class Claims {
                 services, pool == null ? ClaimPool.none(services, scheduler) : pool, place, scheduler, embedded, log);
     }
 
+    Turns.Place place() {
+        return place;
+    }
+
     long ttlSeconds() {
         return ttlSeconds;
     }

@@ -48,8 +48,9 @@ public final class LockQueues {
         private final BooleanSupplier waits;
         private final CompletableFuture<Void> answered = new CompletableFuture<>();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
-        private @Nullable Claim acquired; // guarded by the queues, like the next field
-        private boolean joined;
+        private @Nullable Claim acquired; // guarded by the queues, like the fields below
+        private @Nullable Queue joined;
+        private long waitedBeforeNanos;
 
         Waiter(Target target, Services services, Claims owner, BooleanSupplier waits) {
             this.target = target;
@@ -68,6 +69,13 @@ public final class LockQueues {
             return ended.copy();
         }
 
+        /** Returns how long the shared claims have waited for {@link Turns} since this has joined. */
+        public long waitedNanos() {
+            synchronized (LockQueues.this) {
+                return joined == null ? 0 : joined.waitedNanos() - waitedBeforeNanos;
+            }
+        }
+
         /** Leaves the queue, and returns the acquired claim, if any. The owner has that claim too. */
         public @Nullable Claim leave() {
             change(target, queue -> queue.leave(this));
@@ -83,7 +91,7 @@ public final class LockQueues {
         /** Ends the wait if the outcome was dropped; see {@link FullHeap}. */
         void recover() {
             change(target, queue -> {
-                if (!queue.waiters.contains(this) && joined) {
+                if (!queue.waiters.contains(this) && joined != null) {
                     queue.effects.add(() -> end(acquired == null ? FullHeap.failure() : null));
                 }
             });
@@ -141,6 +149,8 @@ public final class LockQueues {
         private @Nullable Claim shared; // only while there are waiters
         private boolean sharedIsQueued;
         private @Nullable Claim holder;
+        private Turns.@Nullable Place place; // of the latest shared claim
+        private long waitedOffsetNanos;
 
         Queue(Target target) {
             this.target = target;
@@ -153,7 +163,8 @@ public final class LockQueues {
                 return;
             }
             waiters.add(waiter);
-            waiter.joined = true;
+            waiter.joined = this;
+            waiter.waitedBeforeNanos = waitedNanos();
             if ((shared != null && sharedIsQueued) || (holder != null && holder.isHeld())) {
                 effects.add(() -> waiter.answered.complete(null));
             } else {
@@ -173,6 +184,11 @@ public final class LockQueues {
                 unanswered.remove(waiter);
                 effects.add(() -> waiter.end(failure));
             }
+        }
+
+        /** Returns how long all shared claims have waited for turns. */
+        private long waitedNanos() {
+            return place == null ? 0 : waitedOffsetNanos + place.waitedNanos();
         }
 
         private Waiter first() {
@@ -196,6 +212,8 @@ public final class LockQueues {
             if (shared == null && (!unanswered.isEmpty() || anyWaits())) {
                 Claims owner = first().owner;
                 Claim claim = owner.create(first().services);
+                waitedOffsetNanos = waitedNanos() - owner.place().waitedNanos();
+                place = owner.place();
                 shared = claim;
                 sharedIsQueued = false;
                 asking = List.of();
