@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.KeyValues;
 import dev.quorate.api.model.LeaseGrantResponse;
 import dev.quorate.api.model.LeaseRevokeResponse;
@@ -15,19 +16,25 @@ import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.recipe.Scheduler;
+import dev.quorate.recipe.Turns;
 import dev.quorate.spi.Store;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Named;
@@ -35,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls to a remote store whose requests the test answers. The clock stands still unless a test moves it. */
 @Timeout(60)
@@ -44,6 +52,9 @@ class WaitingCallsTest implements Scheduler {
     private static final LeaseGrantResponse GRANTED = new LeaseGrantResponse(HEADER, 1, 3600);
     private static final Duration LIMIT = Duration.ofHours(10);
     private static final Bytes ALL_TURNS = Bytes.wrap(new byte[4 << 20]);
+
+    /** Delay of the timer of a lock's request that waits for its turn. */
+    private static final long WAIT_WITHOUT_LIMIT = Long.MAX_VALUE / 4;
 
     private record Request(String method, Object argument, CompletableFuture<Object> response) {
         String key() {
@@ -56,6 +67,11 @@ class WaitingCallsTest implements Scheduler {
     private final Scheduler timers = Scheduler.create();
     private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
     private final List<Duration> limits = new CopyOnWriteArrayList<>();
+    private final List<Long> delays = new CopyOnWriteArrayList<>();
+    private final AtomicInteger backgroundTasks = new AtomicInteger();
+    private volatile Supplier<CompletableFuture<Object>> responses = CompletableFuture::new;
+    private volatile Runnable recovery = () -> {};
+    private volatile long nanosPerWait;
     private final List<Thread> threads = new ArrayList<>();
     private final Services services = fake(
             Services.class,
@@ -63,7 +79,7 @@ class WaitingCallsTest implements Scheduler {
                 if (method.getName().equals("revoke")) {
                     return CompletableFuture.completedFuture(new LeaseRevokeResponse(HEADER));
                 }
-                Request request = new Request(method.getName(), values[0], new CompletableFuture<>());
+                Request request = new Request(method.getName(), values[0], responses.get());
                 requests.add(request);
                 return request.response;
             }));
@@ -83,7 +99,11 @@ class WaitingCallsTest implements Scheduler {
                 },
                 () -> {},
                 () -> "no member answers");
-        return new DefaultQuorate(new Context(new Client(remote, null, this, limit.toNanos(), LIMIT)));
+        Executor executor = task -> {
+            backgroundTasks.incrementAndGet();
+            Thread.startVirtualThread(task);
+        };
+        return new DefaultQuorate(new Context(new Client(remote, executor, this, limit.toNanos(), LIMIT)));
     }
 
     @Override
@@ -93,15 +113,28 @@ class WaitingCallsTest implements Scheduler {
 
     @Override
     public Future<?> schedule(Runnable task, long delayNanos) {
+        delays.add(delayNanos);
+        if (delayNanos == WAIT_WITHOUT_LIMIT && nanosPerWait > 0) {
+            nanos = nanosPerWait;
+        }
         return timers.schedule(task, delayNanos);
     }
 
+    @Override
+    public void afterFullHeap(Runnable recover) {
+        recovery = recover;
+    }
+
     @AfterEach
+    @Timeout(60)
     void endCalls() throws InterruptedException {
         threads.forEach(Thread::interrupt);
         for (Thread thread : threads) {
             thread.join();
         }
+        // Closing waits for the checks of leases, and the clock would never end that wait.
+        responses = () -> CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception());
+        requests.forEach(request -> request.response.completeExceptionally(EtcdError.TIMEOUT.exception()));
         store.close();
     }
 
@@ -258,8 +291,191 @@ class WaitingCallsTest implements Scheduler {
         assertThat(requests).isEmpty();
     }
 
+    @Test
+    void theOutcomeIsUnknownIfARetryWaitsTooLong() throws Exception {
+        Caller caller = start(() -> store.txn().commitOnce("receipt", LIMIT));
+        next("grant").response.complete(GRANTED);
+        Request attempt = next("txn");
+        Request large = fill();
+        attempt.response.completeExceptionally(EtcdError.TIMEOUT.exception());
+        await("the wait of the retry", () -> delays.contains(LIMIT.toNanos() / 2));
+        nanos = LIMIT.toNanos() / 2;
+        large.response.complete(STORED);
+
+        assertThat(caller.failure.get())
+                .isInstanceOf(UnknownOutcomeException.class)
+                .hasMessageContaining("has waited too long for its turn");
+        assertThat(requests).isEmpty();
+    }
+
     @ParameterizedTest
-    @MethodSource("calls")
+    @MethodSource("callsAndRegister")
+    void aWorkerRunsNoOtherTaskWhileItsRequestIsInFlight(Consumer<Quorate> call) throws Exception {
+        CompletableFuture<Thread> worker = new CompletableFuture<>();
+        CompletableFuture<Thread> other = new CompletableFuture<>();
+        CompletableFuture<Void> ended = CompletableFuture.runAsync(() -> {
+            worker.complete(Thread.currentThread());
+            var _ = CompletableFuture.runAsync(() -> other.complete(Thread.currentThread()));
+            try {
+                call.accept(store);
+            } catch (QuorateException _) {
+                Thread.interrupted();
+            }
+        });
+        try {
+            assertThat(other.get()).isNotSameAs(worker.get());
+        } finally {
+            worker.get().interrupt();
+            ended.get();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("callsAndRegister")
+    void aWorkerRunsNoOtherTaskWhileItWaitsForItsTurn(Consumer<Quorate> call) throws Exception {
+        fill();
+        aWorkerRunsNoOtherTaskWhileItsRequestIsInFlight(call);
+    }
+
+    @Test
+    void aRegistrationHasAnUnknownOutcomeOnlyOnceItsKeyIsSent() throws Exception {
+        Caller sent = start(() -> store.register("key", "value"));
+        next("grant").response.complete(GRANTED);
+        next("txn");
+        sent.thread.interrupt();
+        assertThat(sent.failure.get()).isInstanceOf(UnknownOutcomeException.class);
+
+        Caller unsent = start(() -> store.register("key", "value"));
+        Request grant = next("grant");
+        fill();
+        grant.response.complete(GRANTED);
+        await("the wait of the write", () -> delays.contains(LIMIT.toNanos() / 2));
+        unsent.thread.interrupt();
+        assertUnsent(unsent, "interrupted");
+    }
+
+    @Test
+    void closingEndsTheWaitOfARegistration() throws Exception {
+        fill();
+        Quorate part = store.namespace("part/");
+        Caller caller = waiting(() -> part.register("key", "value"));
+        part.close();
+
+        assertThat(caller.failure.get())
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessage("the store is closed");
+        assertThat(requests).isEmpty();
+    }
+
+    private Caller tryLock(Duration wait) {
+        return start(() -> {
+            try {
+                assertThat(store.tryLock("name", wait)).isPresent();
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 100})
+    void aTryLockThatGetsNoTurnFailsUnsent(int waitMillis) throws Exception {
+        store.close();
+        store = open(Duration.ofMillis(20));
+        fill();
+        nanosPerWait = TimeUnit.MILLISECONDS.toNanos(10);
+
+        assertUnsent(tryLock(Duration.ofMillis(waitMillis)), "has waited too long for its turn");
+    }
+
+    @Test
+    void theWaitForATurnLeavesTheStoreItsTimeToGrantALock() throws Exception {
+        Request large = fill();
+        nanosPerWait = TimeUnit.HOURS.toNanos(1);
+        Caller caller = tryLock(Duration.ofMillis(100));
+        await("the wait", () -> caller.thread.getState() == Thread.State.TIMED_WAITING || caller.failure.isDone());
+        assertThat(caller.failure).isNotDone();
+
+        large.response.complete(STORED);
+        next("grant").response.complete(GRANTED);
+        next("txn");
+    }
+
+    @Test
+    void aListenerReadsAStreamOfAnotherThreadWithoutWaiting() throws Exception {
+        CompletableFuture<Stream<Entry>> opened = new CompletableFuture<>();
+        start(() -> opened.complete(store.list("key")));
+        KeyValue first = new KeyValue(Bytes.utf8("key"), 1, 1, 1, Bytes.EMPTY, 0);
+        next("range").response.complete(new RangeResponse(HEADER, KeyValues.of(List.of(first)), true, 2));
+        Stream<Entry> entries = opened.get();
+        fill();
+
+        waiting(() -> {
+            Turns.setExempt(true);
+            entries.forEach(_ -> {});
+        });
+        assertThat(requests).extracting(Request::method).containsExactly("range");
+    }
+
+    @Test
+    void aListenerDoesNotQueueBehindOtherUpdatesOfAKey() {
+        UpdateTurns updates = new UpdateTurns(this);
+        Bytes key = Bytes.utf8("key");
+        try (UpdateTurns.Turn first = updates.begin(key)) {
+            first.await();
+            Caller listener = start(() -> {
+                Turns.setExempt(true);
+                updates.begin(key).close();
+            });
+            await("the update of the listener", () -> !listener.thread.isAlive());
+            assertThat(listener.failure).isNotDone();
+        }
+    }
+
+    @Test
+    void recoveryFreesATurnWhoseCallbackWasDropped() throws InterruptedException {
+        start(() -> store.put(Bytes.utf8("all but one"), ALL_TURNS.slice(0, 1022 * 4096)));
+        next("put");
+        responses = () -> new CompletableFuture<>() {
+            @Override
+            public CompletableFuture<Object> whenComplete(BiConsumer<? super Object, ? super Throwable> dropped) {
+                return this;
+            }
+        };
+        waiting(() -> store.txn().commitOnce("receipt", LIMIT));
+        responses = CompletableFuture::new;
+        next("grant").response.complete(GRANTED);
+        assertThat(requests).isEmpty();
+
+        recovery.run();
+        next("txn");
+        recovery.run();
+        waiting(() -> store.put("key", "value"));
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void aRepeatedGrantChecksNoFurtherLeases() throws InterruptedException {
+        Caller earlier = start(() -> store.put("earlier", "value", LIMIT));
+        next("grant").response.complete(GRANTED);
+        next("put").response.complete(STORED);
+        earlier.thread.join();
+
+        waiting(() -> store.txn().thenPut("key", "value", LIMIT).commitOnce("receipt", LIMIT));
+        List<Request> sent = Stream.of(requests.take(), requests.take())
+                .sorted(Comparator.comparing(Request::method))
+                .toList();
+        assertThat(sent).extracting(Request::method).containsExactly("grant", "txn");
+        int tasks = backgroundTasks.get();
+        sent.getFirst().response.completeExceptionally(EtcdError.TIMEOUT.exception());
+        next("grant");
+        int tasksAfterRetry = backgroundTasks.get();
+        sent.getLast().response.completeExceptionally(EtcdError.TIMEOUT.exception());
+        assertThat(tasksAfterRetry).isEqualTo(tasks);
+    }
+
+    @ParameterizedTest
+    @MethodSource("callsAndRegister")
     void anInterruptEndsTheWait(Consumer<Quorate> call) throws Exception {
         Request large = fill();
         Caller caller = waiting(() -> {
