@@ -109,7 +109,7 @@ public final class Adapters {
     private static <T> Collection<Supplier<T>> installed(Class<T> port) {
         Adapters.class.getModule().addUses(port);
         Map<String, Supplier<T>> installed = new LinkedHashMap<>();
-        loaders(port).forEach(loader -> collect(ServiceLoader.load(port, loader), installed));
+        loaders(port).forEach(loader -> collect(port, loader, installed));
         loaders(port).forEach(loader -> collectOwn(port, loader, installed));
         return installed.values();
     }
@@ -118,8 +118,9 @@ public final class Adapters {
      * Adds adapters by the name of their class. A copy takes the name and the place of its original, even of one that
      * does not link with the libraries of the host. An error counts only when its place is reached.
      */
-    private static <T> void collect(ServiceLoader<T> loader, Map<String, Supplier<T>> installed) {
-        Iterator<ServiceLoader.Provider<T>> providers = loader.stream().iterator();
+    private static <T> void collect(Class<T> port, ClassLoader loader, Map<String, Supplier<T>> installed) {
+        Iterator<ServiceLoader.Provider<T>> providers =
+                ServiceLoader.load(port, loader).stream().iterator();
         int errors = 0;
         while (errors < ERRORS_MAX) {
             try {
@@ -135,20 +136,32 @@ public final class Adapters {
                 }
             } catch (ServiceConfigurationError | LinkageError e) {
                 errors++;
-                String message = e.toString();
-                Optional<String> transport = Stream.of(message.split(" "))
-                        .filter(word -> word.startsWith(PLAIN + "transport."))
+                Optional<String> own = ownNames(port).stream()
+                        .filter(name -> failsToLink(name, loader, e))
                         .findFirst();
-                installed.putIfAbsent(transport.orElse(message), () -> {
+                installed.putIfAbsent(own.orElse(e.toString()), () -> {
                     throw e;
                 });
             }
         }
     }
 
+    /** Returns whether a class is the source of an error of the {@link ServiceLoader}, which does not name it. */
+    private static boolean failsToLink(String name, ClassLoader loader, Error error) {
+        try {
+            var _ = Class.forName(name, false, loader).getConstructors();
+            return false;
+        } catch (ClassNotFoundException | LinkageError e) {
+            return e.toString().equals(error.toString());
+        }
+    }
+
+    private static List<String> ownNames(Class<?> port) {
+        return OWN.getOrDefault(port.getName().substring(port.getName().lastIndexOf('.') + 1), List.of());
+    }
+
     private static <T> void collectOwn(Class<T> port, ClassLoader loader, Map<String, Supplier<T>> installed) {
-        String portName = port.getName().substring(port.getName().lastIndexOf('.') + 1);
-        for (String name : OWN.getOrDefault(portName, List.of())) {
+        for (String name : ownNames(port)) {
             byName(port, SHADED + name.substring(PLAIN.length()), loader).ifPresent(copy -> installed.put(name, copy));
             if (!installed.containsKey(name)) {
                 byName(port, name, loader).ifPresent(original -> installed.put(name, original));
