@@ -6,7 +6,7 @@ import dev.quorate.recipe.Scheduler;
 import dev.quorate.recipe.Turns;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +31,7 @@ final class UpdateTurns {
     private final Scheduler clock;
 
     private static final class Queue {
-        final Set<Turn> calls = new LinkedHashSet<>(); // the first one has the turn
+        final SequencedSet<Turn> calls = new LinkedHashSet<>(); // the first one has the turn
         volatile long storedNanos;
     }
 
@@ -69,7 +69,7 @@ final class UpdateTurns {
                 return false;
             }
             close(); // leaves a dissolved queue
-            if (HELD.get() != null || Turns.isExempt()) { // the calls in the queue may wait behind all others
+            if (HELD.get() != null) {
                 return false;
             }
             Queue queue;
@@ -81,7 +81,12 @@ final class UpdateTurns {
                     queue.storedNanos = clock.nanos();
                 }
                 joined = queue;
-                queue.calls.add(this);
+                if (Turns.isExempt()) { // the calls in the queue may wait behind all others
+                    waits = false;
+                    queue.calls.addFirst(this);
+                } else {
+                    queue.calls.add(this);
+                }
             }
             if (!waits || isGranted(queue)) {
                 HELD.set(true);
@@ -123,13 +128,13 @@ final class UpdateTurns {
             joined = null;
             HELD.remove();
             synchronized (UpdateTurns.this) {
-                boolean first = queue.calls.iterator().next() == this;
+                boolean first = queue.calls.getFirst() == this;
                 queue.calls.remove(this);
                 granted.drainPermits();
                 if (queue.calls.isEmpty()) {
                     queues.remove(key, queue);
                 } else if (first) {
-                    queue.calls.iterator().next().granted.release();
+                    queue.calls.getFirst().granted.release();
                 }
             }
         }

@@ -433,6 +433,22 @@ class WaitingCallsTest implements Scheduler {
     }
 
     @Test
+    void laterUpdatesOfAKeyQueueBehindAListener() {
+        UpdateTurns updates = new UpdateTurns(this);
+        Bytes key = Bytes.utf8("key");
+        Caller later;
+        Turns.setExempt(true);
+        try (UpdateTurns.Turn listener = updates.begin(key)) {
+            listener.await(); // as after a lost comparison
+            later = waiting(() -> updates.begin(key).close());
+            assertThat(later.thread.isAlive()).isTrue();
+        } finally {
+            Turns.setExempt(false);
+        }
+        await("the later update", () -> !later.thread.isAlive());
+    }
+
+    @Test
     void recoveryFreesATurnWhoseCallbackWasDropped() throws InterruptedException {
         start(() -> store.put(Bytes.utf8("all but one"), ALL_TURNS.slice(0, 1022 * 4096)));
         next("put");
