@@ -165,6 +165,7 @@ final class ListenerSubscription implements Subscription, Tracked {
 
     private void call(List<Event> events, boolean byRevision) {
         caller = Thread.currentThread();
+        boolean wasExempt = Turns.isExempt(); // a worker of a ForkJoinPool may run this within another listener
         try {
             Turns.setExempt(true); // or the listener would fall behind by a whole queue of calls for each change
             List<Change> changes = events.stream().map(Change::of).toList();
@@ -184,7 +185,7 @@ final class ListenerSubscription implements Subscription, Tracked {
             endForListener(e);
         } finally {
             caller = null;
-            Turns.setExempt(false);
+            Turns.setExempt(wasExempt);
         }
     }
 

@@ -93,8 +93,10 @@ final class Locking {
         while (true) {
             long waited = waiter.waitedNanos();
             long left = left(Math.max(waitNanos, Math.min(storeNanos + waited, limitNanos)));
+            // Without a minimum, a turn that has come at the last moment would leave this loop spinning.
+            long untilOverdue = Math.max(100 * CHECK_NANOS, patienceNanos - waited);
             try {
-                context.await(waiter.answered(), Math.max(CHECK_NANOS, Math.min(left, patienceNanos - waited)));
+                context.await(waiter.answered(), Math.max(CHECK_NANOS, Math.min(left, untilOverdue)));
                 return;
             } catch (TimeoutException e) {
                 if (waiter.waitedNanos() >= patienceNanos) {

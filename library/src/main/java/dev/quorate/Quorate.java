@@ -197,8 +197,9 @@ public interface Quorate extends AutoCloseable {
      * <p>A key that this client has {@linkplain #register(String, String) registered} stays so, with the new value. Any
      * other key loses its lease or TTL, as with a put; {@link #updateKeepingTtl(String, Duration, Function)} keeps it.
      *
-     * <p>After a conflict, the threads of this client take turns at the key, in the order of their arrival. They stop
-     * waiting when no turn has stored a value for a second. So the functions of several calls can still run at once.
+     * <p>After a conflict, the threads of this client take turns at the key, in the order of their arrival, but
+     * listeners first. They stop waiting when no turn has stored a value for a second. So the functions of several
+     * calls can still run at once.
      *
      * @param change gets the current entry, if any; runs on this thread, and may throw to leave the key as it is
      * @return the entry that was stored
@@ -353,12 +354,14 @@ public interface Quorate extends AutoCloseable {
      * Like {@link #lock(String)}, but gives up after some time, and then leaves no key behind. However short the wait
      * is, the store gets 500 ms to grant a free lock, and a remote one gets 3 s from the first lock call on, to
      * connect. A call that gives up waits up to 500 ms more for the deletion of its key, which then continues in the
-     * background. A wait for a turn behind other calls of this client does not use up the time of the store.
+     * background. A wait for a turn behind other calls of this client counts towards the time limit, but not towards
+     * the 500 ms or 3 s that the store gets to answer.
      *
      * @param wait zero or less not to wait for another holder or waiter. Such a call takes no place in the queue. It
      *     gives the store the {@linkplain QuorateBuilder#timeLimit time limit} to answer, and 2 s to delete its key
      * @return empty if the lock was not free in time, or the store has not answered
-     * @throws QuorateException if the call has waited for its turn for half of the time limit
+     * @throws QuorateException if the call has waited for its turn for half of the time limit before it has learned
+     *     whether the lock is free
      */
     default Optional<Hold> tryLock(String name, Duration wait) throws InterruptedException {
         return tryLock(Arguments.utf8(name, "name"), wait);

@@ -196,10 +196,14 @@ public final class Turns {
             if (first == null || !tryTake(first.count)) {
                 return;
             }
-            boolean granted = false;
+            boolean removed = false;
             try {
-                granted = waiting.remove(first) && first.granted.complete(true);
-            } finally {
+                removed = waiting.remove(first);
+                if (removed) {
+                    first.granted.complete(true);
+                }
+            } finally { // if the heap is full, a callback may throw after the grant
+                boolean granted = removed && !first.granted.isCompletedExceptionally() && first.granted.getNow(false);
                 taken.addAndGet(granted ? 0 : -first.count);
             }
         }
