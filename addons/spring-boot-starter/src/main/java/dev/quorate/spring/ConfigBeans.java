@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.annotation.AutowiredAnnotationBeanPostProcessor;
 import org.springframework.beans.factory.annotation.InitDestroyAnnotationBeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -212,7 +213,7 @@ final class ConfigBeans {
             if (constructors.length == 1 && constructors[0].getParameterCount() == 0) {
                 instance = BeanUtils.instantiateClass(bean.getClass()); // as Spring Cloud does in each rebinding
                 factory.autowireBean(instance);
-            } else if (bean instanceof AutoCloseable) {
+            } else if (bean instanceof AutoCloseable || bean instanceof DisposableBean || hasDestroyMethod(bean)) {
                 return null; // a new instance may open a resource
             } else {
                 instance = create(name, scratchFactory(new DefaultListableBeanFactory(factory) {
@@ -222,10 +223,15 @@ final class ConfigBeans {
                     }
                 }));
             }
-        } catch (BeansException _) {
+            return isSame(instance, bean) ? null : bound(instance, name);
+        } catch (BeansException _) { // a new instance may lack a collaborator that the bean has
             return null;
         }
-        return isSame(instance, bean) ? null : bound(instance, name);
+    }
+
+    /** For a {@code @Bean} method, Spring infers that one of these names is the destroy method. */
+    private static boolean hasDestroyMethod(Object bean) {
+        return ClassUtils.hasMethod(bean.getClass(), "close") || ClassUtils.hasMethod(bean.getClass(), "shutdown");
     }
 
     /** A factory method may always return the same object. */

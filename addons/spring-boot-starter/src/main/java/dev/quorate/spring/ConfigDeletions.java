@@ -27,24 +27,19 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.logging.LogLevel;
-import org.springframework.boot.logging.LoggerGroups;
-import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The properties that one change deletes. Binding only ever adds values, and Spring Cloud resets neither a log level,
- * nor a property without a getter, nor a bean that has a constructor with parameters. This class resets those, and
- * finds the beans that a deletion cannot reach. Not thread-safe.
+ * The properties that one change deletes. Binding only ever adds values, and Spring Cloud resets neither a property
+ * without a getter nor a bean that has a constructor with parameters. This class resets those, and finds the beans that
+ * a deletion cannot reach. Not thread-safe.
  */
 final class ConfigDeletions {
-    private static final String LEVEL = "logging.level.";
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:${}]+)");
 
     private final ConfigurableApplicationContext context;
@@ -68,7 +63,7 @@ final class ConfigDeletions {
     }
 
     /** Omits the properties whose value stays the same, because another source defines them too. */
-    private Stream<String> names() {
+    Stream<String> names() {
         return formerValues.keySet().stream().filter(name -> !value(name).equals(formerValues.get(name)));
     }
 
@@ -134,7 +129,11 @@ final class ConfigDeletions {
             String name = path.getElement(0, ConfigurationPropertyName.Form.UNIFORM);
             List<Field> fields = new ArrayList<>();
             ReflectionUtils.doWithFields(
-                    type, fields::add, field -> is(field.getName(), name) && field.trySetAccessible());
+                    type,
+                    fields::add,
+                    field -> !Modifier.isStatic(field.getModifiers())
+                            && is(field.getName(), name)
+                            && field.trySetAccessible());
             Method getter = method(type, "get" + name, 0);
             return new Property(
                     getter == null ? method(type, "is" + name, 0) : getter,
@@ -159,24 +158,6 @@ final class ConfigDeletions {
             return getter != null
                     ? ReflectionUtils.invokeMethod(getter, owner)
                     : ReflectionUtils.getField(Objects.requireNonNull(field), owner);
-        }
-    }
-
-    /** Gives each logger whose level was deleted the level of another source, or else the level of its parent. */
-    void resetLogLevels() {
-        for (String name : names().filter(name -> name.startsWith(LEVEL)).toList()) {
-            String logger = name.substring(LEVEL.length());
-            boolean root = logger.equalsIgnoreCase(LoggingSystem.ROOT_LOGGER_NAME);
-            LogLevel level = Binder.get(context.getEnvironment())
-                    .bind(parse(name).toString(), LogLevel.class)
-                    .orElse(root ? LogLevel.INFO : null);
-            for (LoggingSystem logging : context.getBeanProvider(LoggingSystem.class)) {
-                logging.setLogLevel(root ? null : logger, level);
-                context.getBeanProvider(LoggerGroups.class).stream()
-                        .map(groups -> groups.get(logger))
-                        .filter(Objects::nonNull)
-                        .forEach(group -> group.configureLogLevel(level, logging::setLogLevel));
-            }
         }
     }
 

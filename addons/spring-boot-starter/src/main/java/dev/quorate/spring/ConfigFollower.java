@@ -41,6 +41,7 @@ final class ConfigFollower implements SmartLifecycle {
     // Only the thread uses the fields below.
     private final Set<ConfigPrefix> failing = new HashSet<>();
     private final @Nullable ConfigBeans beans;
+    private final ConfigLogLevels logLevels;
     private Map<Long, String> held = Map.of(); // the rejected transactions by number, with what was logged
     private long waited; // seconds since the last write
     private int backoffMax; // the shortest of the rejections that are retried; 0 without one
@@ -57,6 +58,7 @@ final class ConfigFollower implements SmartLifecycle {
         this.changes = changes;
         this.sources = sources;
         this.beans = CLOUD ? new ConfigBeans(context, sources) : null;
+        this.logLevels = new ConfigLogLevels(context);
         prefixes.stream().filter(prefix -> !prefix.isOpen()).forEach(failing::add);
         thread.setDaemon(true);
     }
@@ -202,13 +204,16 @@ final class ConfigFollower implements SmartLifecycle {
             throw ConfigRejection.byProcessor(e);
         }
         var deletions = new ConfigDeletions(context, state.deleted(sources.current));
+        guarded("The log levels could not be read", () -> logLevels.remember(names));
         if (beans == null) {
             sources.show(state, environment);
         } else {
             beans.change(state, deletions, waited > 0);
         }
         LOG.info("The configuration has changed: " + oneLine(names));
-        guarded("A deleted log level could not be reset", deletions::resetLogLevels);
+        guarded(
+                "A deleted log level could not be reset",
+                () -> logLevels.reset(deletions.names().toList()));
         guarded("The beans could not be searched for deleted properties", () -> warnOf(deletions.unreached()));
         if (beans != null) {
             beans.publish(names);

@@ -29,6 +29,8 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
@@ -36,9 +38,11 @@ import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.ResourceLoaderAware;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
+import org.springframework.core.io.ResourceLoader;
 
 /** However a bean is bound, it either loses a deleted value, or a warning names the bean and the property. */
 @Tag("slow")
@@ -89,6 +93,8 @@ class ConfigDeletionTest {
 
     /** Has one property of each kind that Boot binds to a mutable bean. */
     static class Access {
+        private static final String WRITE_ONLY = "none";
+
         private final Map<String, String> tokens = new TreeMap<>();
         private final Map<String, Limits> routes = new TreeMap<>();
         private final Map<String, String> merged = new TreeMap<>();
@@ -97,7 +103,7 @@ class ConfigDeletionTest {
         private boolean open;
         private String host = "localhost";
         private @Nullable String required;
-        private String writeOnly = "none";
+        private String writeOnly = WRITE_ONLY;
         private List<Integer> ports = List.of(80);
         private @Nullable Limits extra;
 
@@ -198,6 +204,34 @@ class ConfigDeletionTest {
         public void close() {}
     }
 
+    static final class Polling extends Collaborating {
+        Polling(Environment collaborator) {
+            super(collaborator);
+        }
+
+        public void shutdown() {}
+    }
+
+    /** A new instance gets no loader. */
+    static final class Loading extends Collaborating implements ResourceLoaderAware {
+        private @Nullable ResourceLoader loader;
+
+        Loading(Environment collaborator) {
+            super(collaborator);
+        }
+
+        @Override
+        public void setResourceLoader(ResourceLoader loader) {
+            this.loader = loader;
+        }
+
+        @Override
+        public Map<String, String> getTokens() {
+            requireNonNull(loader);
+            return super.getTokens();
+        }
+    }
+
     /** Nothing tells which field the setter writes. */
     static final class Opaque {
         private String other = "";
@@ -269,6 +303,18 @@ class ConfigDeletionTest {
         @ConfigurationProperties("shared")
         Connected connected(Environment environment) {
             return new Connected(environment);
+        }
+
+        @Bean
+        @ConfigurationProperties("shared")
+        Polling polling(Environment environment) {
+            return new Polling(environment);
+        }
+
+        @Bean
+        @ConfigurationProperties("shared")
+        Loading loading(Environment environment) {
+            return new Loading(environment);
         }
 
         @Bean
@@ -356,10 +402,18 @@ class ConfigDeletionTest {
             delete(context, output);
 
             assertThat(warned(output))
-                    .containsExactlyInAnyOrderElementsOf(
-                            Stream.of("access", "connected", "opaque", "value", "Immutable", "Reader", "Client")
-                                    .map(bean -> "shared.host in " + bean)
-                                    .toList());
+                    .containsExactlyInAnyOrderElementsOf(Stream.of(
+                                    "access",
+                                    "connected",
+                                    "polling",
+                                    "loading",
+                                    "opaque",
+                                    "value",
+                                    "Immutable",
+                                    "Reader",
+                                    "Client")
+                            .map(bean -> "shared.host in " + bean)
+                            .toList());
         }
     }
 
@@ -395,6 +449,22 @@ class ConfigDeletionTest {
             delete(context, output);
 
             assertThat(logs).noneMatch(log -> log.isTraceEnabled());
+        }
+    }
+
+    @Test
+    void restoresTheLevelThatAStoredOneHasReplaced() throws InterruptedException {
+        try (var context = start("", List.of(Plain.class, Cloud.class))) {
+            context.getBean(LoggingSystem.class).setLogLevel("deletion.secrets", LogLevel.OFF); // as a file would
+            var log = LogFactory.getLog("deletion.secrets");
+            context.getBean(Quorate.class).put("shop/logging.level.deletion.secrets", "info");
+            events.take();
+            assertThat(log.isInfoEnabled()).isTrue();
+
+            context.getBean(Quorate.class).delete("shop/logging.level.deletion.secrets");
+            events.take();
+
+            assertThat(log.isErrorEnabled()).isFalse();
         }
     }
 
