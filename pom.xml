@@ -136,6 +136,7 @@
     <classes.folder>classes</classes.folder>
   </properties>
 
+  <!-- All come from Maven Central. .mvn/maven.config keeps Maven from asking each repository that their POMs name for its prefixes. -->
   <dependencyManagement>
     <dependencies>
       <!-- Transitive dependencies for which grpc-java, Vert.x and jetcd request different versions. -->
