@@ -139,17 +139,21 @@ class CertificateTrustTest {
                 "client certificate authentication failed");
     }
 
+    /** The client's certificate has no name, whose check would depend on how fast the machine's DNS answers. */
     @Test
-    void checksClientAddressesOnlyIfConfigured() {
-        TestCertificate certificate = authority.issue("member", localhost().addresses("10.9.9.8"));
-        TlsSettings checked = settings(rules(List.of(), List.of(), true), "", certificate);
-        assertThatCode(() -> handshake(checked, "127.0.0.1")).doesNotThrowAnyException();
-        assertThatCode(() -> handshake(checked, "10.9.9.8")).doesNotThrowAnyException();
-        assertThatThrownBy(() -> handshake(checked, "10.9.9.9"))
-                .hasStackTraceContaining("tls: \"10.9.9.9\" does not match any of DNSNames [localhost]");
+    void checksClientAddressesOnlyIfConfigured() throws IOException {
+        TestCertificate server = authority.issue("member", localhost());
+        TestCertificate client =
+                authority.issue("client", CertificateSpec.named("client").addresses("10.9.9.8"));
+        Tls clients = new PemTls().load(settings(CertificateRules.NONE, "", client));
+        Tls checked = new PemTls().load(settings(rules(List.of(), List.of(), true), "", server));
+        handshake(checked.server().newContext(), clients.client().newContext(), "10.9.9.8");
+        assertThatThrownBy(() -> handshake(
+                        checked.server().newContext(), clients.client().newContext(), "10.9.9.9"))
+                .hasStackTraceContaining("x509: certificate is valid for 10.9.9.8, not 10.9.9.9");
 
-        TlsSettings unchecked = settings(CertificateRules.NONE, "", certificate);
-        assertThatCode(() -> handshake(unchecked, "10.9.9.9")).doesNotThrowAnyException();
+        Tls unchecked = new PemTls().load(settings(CertificateRules.NONE, "", server));
+        handshake(unchecked.server().newContext(), clients.client().newContext(), "10.9.9.9");
     }
 
     @Test
