@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 /**
  * One blocking call, whose requests share a place among the {@link Turns} of its client. Not thread-safe.
  *
- * <p>Each request has the time limit for its waits and attempts. It waits for half of that at most, because a write
- * that is sent at the last moment would end with an unknown outcome.
+ * <p>Each request has the timeout for its waits and attempts. It waits for half of that at most, because a write that
+ * is sent at the last moment would end with an unknown outcome.
  */
 final class Call {
     private final Context context;
@@ -34,7 +34,7 @@ final class Call {
         place = context.place();
     }
 
-    /** Makes a request that changes no key, and repeats it until the time limit while the store is unavailable. */
+    /** Makes a request that changes no key, and retries it until the timeout while the store is unavailable. */
     <T> T read(Supplier<CompletableFuture<T>> request) {
         return send(1, false, _ -> request.get());
     }

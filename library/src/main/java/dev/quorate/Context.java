@@ -92,7 +92,7 @@ final class Context {
         return kv;
     }
 
-    /** Returns the keys of a remote store, whose requests end after some time instead of the time limit. */
+    /** Returns the keys of a remote store, whose requests end after some time instead of the timeout. */
     Kv kvWithin(long nanos) {
         return namespace.of(client.store.withTimeLimit(Duration.ofNanos(nanos))).kv();
     }

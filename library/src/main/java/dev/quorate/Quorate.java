@@ -34,12 +34,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. A program needs one instance for each store, which any number of threads may call, also virtual ones.
  * An instance and its namespaces have up to 1,024 requests in flight, or fewer that write about 4 MiB. Further calls
- * wait for their turn, in the order in which they began. The wait counts towards the time limit. A call that has waited
+ * wait for their turn, in the order in which they began. The wait counts towards the timeout. A call that has waited
  * for half of that fails without sending its request, and so does one that is interrupted or whose store is closed. Its
  * outcome is then unknown only if that of an earlier attempt was. Lease renewals, releases, watches, views, the calls
  * of their listeners, and {@link #services} never wait for a turn. A listener can still wait for another caller that
  * does: one that writes the same registered key, or that has asked for the same lock before it. {@link #lock(String)}
- * and {@link #lead(String, String, LeaderTask)} have no time limit, so they wait for their turns however long it takes.
+ * and {@link #lead(String, String, LeaderTask)} have no timeout, so they wait for their turns however long it takes.
  */
 @API(status = API.Status.STABLE)
 public interface Quorate extends AutoCloseable {
@@ -354,13 +354,13 @@ public interface Quorate extends AutoCloseable {
      * Like {@link #lock(String)}, but gives up after some time, and then leaves no key behind. However short the wait
      * is, the store gets 500 ms to grant a free lock, and a remote one gets 3 s from the first lock call on, to
      * connect. A call that gives up waits up to 500 ms more for the deletion of its key, which then continues in the
-     * background. A wait for a turn behind other calls of this client counts towards the time limit, but not towards
-     * the 500 ms or 3 s that the store gets to answer.
+     * background. A wait for a turn behind other calls of this client counts towards the timeout, but not towards the
+     * 500 ms or 3 s that the store gets to answer.
      *
      * @param wait zero or less not to wait for another holder or waiter. Such a call takes no place in the queue. It
      *     gives the store the {@linkplain QuorateBuilder#timeLimit time limit} to answer, and 2 s to delete its key
      * @return empty if the lock was not free in time, or the store has not answered
-     * @throws QuorateException if the call has waited for its turn for half of the time limit before it has learned
+     * @throws QuorateException if the call has waited for its turn for half of the timeout before it has learned
      *     whether the lock is free
      */
     default Optional<Hold> tryLock(String name, Duration wait) throws InterruptedException {

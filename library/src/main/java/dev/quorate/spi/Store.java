@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * An open store.
  *
  * @param services its services; futures may complete on the threads of a member or of a connection
- * @param limited returns the services with another time limit; null unless the store is {@link #remote}
+ * @param limited returns the services with another timeout; null unless the store is {@link #remote}
  * @param closer releases the store, and returns when that is done
  * @param outage returns why there is no connection; empty if there is one
  * @param retentions asks the store's own compaction to wait for a list that is about to begin
@@ -48,12 +48,12 @@ public record Store(
         return new Store(services, null, closer, () -> outageOf(services));
     }
 
-    /** Returns whether the services repeat calls and keep the time limit themselves. */
+    /** Returns whether the services retry calls and keep the timeout themselves. */
     public boolean remote() {
         return limited != null;
     }
 
-    /** Returns the services of a remote store with another time limit. */
+    /** Returns the services of a remote store with another timeout. */
     public Services withTimeLimit(Duration limit) {
         return Objects.requireNonNull(limited).apply(limit);
     }
