@@ -2,10 +2,13 @@
 package dev.quorate.ctl;
 
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.ctl.io.ChildProcess;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Output;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -27,15 +30,35 @@ final class ProcessUser implements Console.User {
     @Override
     @SuppressWarnings("SystemConsoleNull") // the launcher sets jdk.console, so that it is null without a terminal
     public String askPassword(Console console, String prompt) {
-        console.out().print(prompt).flush();
         java.io.Console terminal = System.console();
         if (terminal != null) {
+            console.err().print(prompt).flush();
             char[] password = terminal.readPassword();
             return password == null ? "" : new String(password);
         }
-        String password = console.readPassword();
-        console.out().print("\n");
-        return password;
+        Thread echo = new Thread(() -> stty("echo"), "echo"); // also for Ctrl-C
+        Runtime.getRuntime().addShutdownHook(echo);
+        stty("-echo");
+        try {
+            console.err().print(prompt).flush();
+            return console.readPassword();
+        } finally {
+            stty("echo");
+            Runtime.getRuntime().removeShutdownHook(echo);
+            console.err().print("\n").flush();
+        }
+    }
+
+    /** The JDK has no console if only the input is a terminal. Without a terminal, stty fails, and nothing echoes. */
+    private static void stty(String mode) {
+        try {
+            ChildProcess.await(new ProcessBuilder("stty", mode)
+                    .redirectInput(Redirect.INHERIT)
+                    .redirectError(Redirect.DISCARD)
+                    .start());
+        } catch (IOException _) {
+            // Windows has no stty.
+        }
     }
 
     @Override

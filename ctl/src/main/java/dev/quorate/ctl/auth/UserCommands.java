@@ -5,6 +5,7 @@ import dev.quorate.api.inbound.Auth;
 import dev.quorate.api.model.AuthNamesResponse;
 import dev.quorate.api.model.AuthUserAddRequest;
 import dev.quorate.api.model.AuthUserChangePasswordRequest;
+import dev.quorate.api.platform.OwnDefault;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
@@ -57,6 +58,9 @@ final class UserCommands {
     private static void add(Arguments arguments, Console console) {
         require(arguments, 1, "user add command requires user name as its argument");
         AuthUserAddRequest request = addRequest(arguments, console);
+        if (!arguments.bool("no-password")) {
+            checkPassword(request.password(), arguments, console);
+        }
         Session session = Session.of(arguments, console);
         session.display()
                 .show(AuthReports.changed(
@@ -96,11 +100,18 @@ final class UserCommands {
         if (line == null) {
             throw ExitException.badArguments("standard input is empty: its first line must contain the password");
         }
-        String password = ByteText.decode(line).strip();
-        if (password.isEmpty()) {
-            console.err().println("warning: the first line of standard input is blank, so the password is empty");
+        return ByteText.decode(line).strip();
+    }
+
+    /** An empty password is the usual result of an unset variable, and would lock its user out. */
+    private static void checkPassword(String password, Arguments arguments, Console console) {
+        String problem = "the password is empty, and no login accepts an empty password";
+        if (password.isEmpty() && OwnDefault.REJECT_EMPTY_PASSWORD.appliesTo(arguments.program())) {
+            throw ExitException.badArguments(
+                    problem + ": give one, or add a user who logs in with a certificate with --no-password");
+        } else if (password.isEmpty()) {
+            console.err().println("warning: " + problem);
         }
-        return password;
     }
 
     private static String askTwice(String name, Console console) {
@@ -149,8 +160,9 @@ final class UserCommands {
 
     private static void changePassword(Arguments arguments, Console console) {
         require(arguments, 1, "user passwd command requires user name as its argument");
-        AuthUserChangePasswordRequest request =
-                new AuthUserChangePasswordRequest(arguments.text(0), password(arguments, console), "");
+        String password = password(arguments, console);
+        checkPassword(password, arguments, console);
+        AuthUserChangePasswordRequest request = new AuthUserChangePasswordRequest(arguments.text(0), password, "");
         Session session = Session.of(arguments, console);
         session.display()
                 .show(AuthReports.changed(

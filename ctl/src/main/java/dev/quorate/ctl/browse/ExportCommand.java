@@ -42,7 +42,8 @@ final class ExportCommand {
                     is a list, and binary data is tagged !!binary. Use --array for files that you keep, because
                     'import' cannot otherwise detect a file that was cut off at the end of a line.
 
-                    Leases are not exported, so an imported key never expires, and an imported lock is never released.
+                    Keys that have a lease, such as locks, are counted and left out, because they would never expire after
+                    an import.
 
                     All keys are read at one revision. If it is compacted meanwhile, the export fails, and 'import'
                     rejects its output. With --snapshot, the keys come from a file, without a server.\
@@ -52,7 +53,8 @@ final class ExportCommand {
                         KeySource.REVISION,
                         KeySource.SNAPSHOT,
                         Flag.bool("array", "write one JSON array, so that 'import' can detect a truncated file"),
-                        Flag.bool("skip-leased", "skip keys that are attached to a lease, such as lock keys"))
+                        Flag.bool("skip-leased", "leave out keys that have a lease; =false includes them")
+                                .byDefault())
                 .runs(ExportCommand::run);
     }
 
@@ -91,9 +93,10 @@ final class ExportCommand {
             console.err()
                     .println(
                             arguments.bool("skip-leased")
-                                    ? "omitted " + export.leased + " keys that have a lease"
+                                    ? "omitted " + export.leased
+                                            + " keys that have a lease; --skip-leased=false includes them"
                                     : "warning: " + export.leased + " exported keys have a lease, and will never expire"
-                                            + " after an import; --skip-leased omits them");
+                                            + " after an import");
         }
     }
 

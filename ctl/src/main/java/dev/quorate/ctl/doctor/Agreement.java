@@ -227,7 +227,7 @@ final class Agreement {
 
     /** A majority can have copied wrong data, so the operator compares the keys first. */
     private String saveAndReplace(long id) {
-        return "save its keys with \"quoratectl export '' --endpoints="
+        return "save its keys with \"quoratectl export '' --skip-leased=false --endpoints="
                 + Objects.requireNonNull(survey.reached.get(id)).address()
                 + " > FILE\", and compare them with another member's, since it may have a write that the others lack,"
                 + " or the only right value. If the others are right, replace it: " + survey.replacement(id);

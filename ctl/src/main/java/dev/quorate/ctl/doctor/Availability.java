@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class Availability {
     private static final String NOBODY =
             "check --endpoints and the TLS flags, and that the member runs. It opens its client"
-                    + " port only after it has joined a quorum or reached its database; until then, read its log, or give its metrics URL as the endpoint";
+                    + " port only after it has joined a quorum or reached its database, so start the other members too; until then, read its log, or give its metrics URL as the endpoint";
 
     private static final Pattern LOCAL =
             Pattern.compile("https?://(localhost|127\\.0\\.0\\.1|0\\.0\\.0\\.0|\\[::1?]):.*");

@@ -10,8 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
 /**
@@ -33,15 +36,13 @@ public final class ChildProcess {
     private ChildProcess() {}
 
     /**
-     * Runs a program without input and waits until it has ended, also if the thread is interrupted. The program shares
-     * standard output with this process.
+     * Starts a program without input. It shares standard output with this process.
      *
      * @param command program and arguments
      * @param variables additional environment variables
-     * @return its exit code; after a signal, 128 plus its number, because the JVM reports both alike
      * @throws IOException if the program cannot be started
      */
-    public static int run(List<Bytes> command, Map<String, Bytes> variables) throws IOException {
+    public static Process start(List<Bytes> command, Map<String, Bytes> variables) throws IOException {
         List<String> words = command.stream().map(ByteText::raw).toList();
         String program = isText(words.get(0)) ? find(ByteText.decode(words.get(0))) : SHELL;
         ProcessBuilder builder = new ProcessBuilder(
@@ -55,9 +56,8 @@ public final class ChildProcess {
             throw cannotStart(program, "invalid argument");
         }
         Map<String, String> changedByJvm = setEnvironment(builder, wanted);
-        Process process;
         try {
-            process = WINDOWS || (changedByJvm.isEmpty() && words.stream().allMatch(ChildProcess::isText))
+            return WINDOWS || (changedByJvm.isEmpty() && words.stream().allMatch(ChildProcess::isText))
                     ? builder.redirectInput(new File(WINDOWS ? "NUL" : "/dev/null"))
                             .start()
                     : startWithShell(builder, words, wanted, changedByJvm);
@@ -65,7 +65,6 @@ public final class ChildProcess {
             Matcher reason = SYSTEM_ERROR.matcher(FailureText.of(e));
             throw reason.find() ? cannotStart(program, reason.group(1).toLowerCase(Locale.ROOT)) : e;
         }
-        return await(process);
     }
 
     /**
@@ -184,7 +183,31 @@ public final class ChildProcess {
         return " '" + word.replace("'", "'\\''") + "'";
     }
 
-    private static int await(Process process) {
+    /** Asks a program and its descendants to exit, and kills those that are left after a grace period. */
+    public static void stop(Process program, long graceMillis) {
+        List<ProcessHandle> all = withDescendants(program.toHandle()).toList();
+        all.forEach(ProcessHandle::destroy);
+        CompletableFuture.allOf(all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, graceMillis, TimeUnit.MILLISECONDS)
+                .join();
+        all.stream()
+                .filter(ProcessHandle::isAlive)
+                .flatMap(ChildProcess::withDescendants)
+                .toList()
+                .forEach(ProcessHandle::destroyForcibly);
+        await(program);
+    }
+
+    private static Stream<ProcessHandle> withDescendants(ProcessHandle process) {
+        return Stream.concat(Stream.of(process), process.descendants());
+    }
+
+    /**
+     * Waits until a program has exited, also if the thread is interrupted.
+     *
+     * @return its exit code; after a signal, 128 plus its number, because the JVM reports both alike
+     */
+    public static int await(Process process) {
         boolean interrupted = false;
         while (process.isAlive()) {
             try {

@@ -3,6 +3,7 @@ package dev.quorate.ctl.kv;
 
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.DeleteRangeResponse;
+import dev.quorate.api.platform.OwnDefault;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -24,18 +25,18 @@ final class DeleteCommand {
                         Flag.bool("prefix", "delete all keys with this prefix"),
                         Flag.bool("prev-kv", "return the deleted key-value pairs"),
                         Flag.bool("from-key", "delete all keys greater than or equal to this one, in byte order"),
-                        Flag.bool("range", "delete a range without the 2-second delay"))
+                        Flag.bool("range", "confirm that the second argument is the end of a range"))
                 .runs(DeleteCommand::run);
     }
 
     private static void run(Arguments arguments, Console console) {
-        DeleteRangeRequest request = request(arguments, console);
+        DeleteRangeRequest request = request(arguments.program(), arguments, console);
         Session session = Session.of(arguments, console);
         DeleteRangeResponse response = session.timedClient().kv(kv -> kv.deleteRange(request));
         session.display().show(KvReports.of(response));
     }
 
-    static DeleteRangeRequest request(Arguments arguments, Console console) {
+    static DeleteRangeRequest request(String program, Arguments arguments, Console console) {
         if (arguments.count() == 0 || arguments.count() > 2) {
             throw ExitException.badArguments(
                     "del command needs one argument as key and an optional argument as range_end");
@@ -43,6 +44,11 @@ final class DeleteCommand {
         Ranges.checkFlags(arguments);
         DeleteRangeRequest request = new DeleteRangeRequest(Ranges.of(arguments), arguments.bool("prev-kv"));
         if (arguments.count() == 2 && !arguments.bool("range")) {
+            if (OwnDefault.REJECT_SURPLUS_ARGUMENTS.appliesTo(program)) {
+                throw ExitException.badArguments("del takes one key: quote a key that contains spaces, or run del for"
+                        + " each key. To delete all keys from " + Quoted.of(arguments.bytes(0)) + " up to "
+                        + Quoted.of(arguments.bytes(1)) + ", add --range");
+            }
             letUserInterrupt(arguments, console);
         }
         return request;

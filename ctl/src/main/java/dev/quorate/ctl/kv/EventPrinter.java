@@ -79,7 +79,7 @@ record EventPrinter(Console console, Display display, List<Bytes> program) {
                 "ETCD_WATCH_VALUE", Bytes.utf8(Quoted.of(event.kv().value())));
         String problem;
         try {
-            int code = ChildProcess.run(program, variables);
+            int code = ChildProcess.await(ChildProcess.start(program, variables));
             problem = code == 0 ? "" : "exit status " + code;
         } catch (IOException e) {
             problem = FailureText.of(e);

@@ -50,7 +50,7 @@ final class GetCommand {
 
     private static void run(Arguments arguments, Console console) {
         RangeRequest request = request(arguments);
-        KvCommands.warnOfSurplus(arguments.program(), "get", arguments, console);
+        KvCommands.rejectSurplus(arguments.program(), "get", arguments);
         Session session = Session.of(arguments, console);
         Client client = session.timedClient();
         RangeResponse response = arguments.bool("stream") ? joinChunks(client, request) : client.range(request);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.kv;
 
-import dev.quorate.ctl.io.Console;
+import dev.quorate.api.platform.OwnDefault;
+import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import java.util.List;
@@ -22,16 +23,11 @@ public final class KvCommands {
                 WatchCommand.create());
     }
 
-    /**
-     * Warns of the arguments after the second, which etcdctl ignores silently. They may be secret, so it only counts.
-     */
-    static void warnOfSurplus(String program, String command, Arguments arguments, Console console) {
-        if (arguments.count() > 2 && program.equals("quoratectl")) {
-            console.err()
-                    .println("warning: " + command + " ignores " + (arguments.count() - 2) + " of its "
-                            + arguments.count()
-                            + " arguments, and uses the first two; quote a key or value that contains spaces")
-                    .flush();
+    /** Rejects the arguments after the second, which etcdctl ignores. They may be secret, so it only counts them. */
+    static void rejectSurplus(String program, String command, Arguments arguments) {
+        if (arguments.count() > 2 && OwnDefault.REJECT_SURPLUS_ARGUMENTS.appliesTo(program)) {
+            throw ExitException.badArguments(command + " takes at most two arguments, but has " + arguments.count()
+                    + ": quote a key or value that contains spaces");
         }
     }
 }

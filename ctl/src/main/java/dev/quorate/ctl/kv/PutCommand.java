@@ -42,7 +42,7 @@ final class PutCommand {
 
     private static void run(Arguments arguments, Console console) {
         PutRequest request = request(arguments, console, GlobalFlags.inputLimit(arguments, console));
-        KvCommands.warnOfSurplus(arguments.program(), "put", arguments, console);
+        KvCommands.rejectSurplus(arguments.program(), "put", arguments);
         Session session = Session.of(arguments, console);
         PutResponse response = session.timedClient().kv(kv -> kv.put(request));
         session.display().show(KvReports.of(response));

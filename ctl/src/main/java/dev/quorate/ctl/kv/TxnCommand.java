@@ -134,7 +134,8 @@ final class TxnCommand {
             return switch (words.get(0)) {
                 case "get" -> GetCommand.request(parse(GetCommand.create(), rest));
                 case "put" -> PutCommand.request(parse(PutCommand.create(), rest), console, limit);
-                case "del" -> DeleteCommand.request(DeleteCommand.create().parse(rest), console);
+                case "del" ->
+                    DeleteCommand.request(program, DeleteCommand.create().parse(rest), console);
                 default -> throw new UsageException("unknown request");
             };
         } catch (UsageException e) {
@@ -145,7 +146,7 @@ final class TxnCommand {
 
     private Arguments parse(Command command, List<String> words) {
         Arguments arguments = command.parse(words);
-        KvCommands.warnOfSurplus(program, command.name(), arguments, console);
+        KvCommands.rejectSurplus(program, command.name(), arguments);
         return arguments;
     }
 

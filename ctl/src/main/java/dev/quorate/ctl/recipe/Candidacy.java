@@ -65,9 +65,9 @@ final class Candidacy {
         return claim.acquired().join();
     }
 
-    /** Registers an action for the loss of the claim. It may run on any thread. */
-    void onLoss(Runnable action) {
-        var _ = claim.lost().thenRun(action);
+    /** Completes when the claim is lost. */
+    CompletableFuture<?> lost() {
+        return claim.lost();
     }
 
     /** Prints the key, and keeps it until a signal. Fails with a text if the claim is lost before. */

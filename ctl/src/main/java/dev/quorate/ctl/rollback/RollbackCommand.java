@@ -54,8 +54,8 @@ public final class RollbackCommand {
 
                     - A key whose old lease is still alive. Do not restore a lock with --with-leases, because it would
                       block other clients until its lease expires.
-                    - A key whose old lease is gone, even if a client had deleted the key before. 'export --rev' still
-                      shows its value.
+                    - A key whose old lease is gone, even if a client had deleted the key before.
+                      'export --skip-leased=false --rev N' still shows its value.
                     - A key that did not exist in the old state, and has a lease now. In contrast, a key that existed
                       without a lease gets its old value back, and loses its current lease.
                     - A key that another client changes after the rollback has read it. To overwrite the key, start a

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.session;
 
+import dev.quorate.api.platform.OwnDefault;
 import dev.quorate.api.text.ReadLimit;
 import dev.quorate.api.text.ShellText;
 import dev.quorate.ctl.io.ByteText;
@@ -113,7 +114,8 @@ public final class GlobalFlags {
 
     private static Arguments withEnvironment(Arguments arguments, Console console, Consumer<String> warnings) {
         Map<String, String> values = new HashMap<>();
-        boolean overrides = arguments.program().equals("quoratectl") && arguments.isSet("endpoints");
+        boolean overrides =
+                OwnDefault.OVERRIDE_ENDPOINTS_VARIABLE.appliesTo(arguments.program()) && arguments.isSet("endpoints");
         if (overrides
                 && !console.environment()
                         .getOrDefault(PREFIX + "DISCOVERY_SRV", "")

@@ -111,6 +111,9 @@ public final class Logins {
         if (UserRecord.hasNoPassword(user.options())) {
             return CompletableFuture.failedFuture(EtcdError.NO_PASSWORD_USER.exception());
         }
+        if (password.isEmpty()) { // etcd stores one if a script's variable is unset, and then admits every client
+            return CompletableFuture.failedFuture(EtcdError.AUTH_FAILED.exception());
+        }
         return passwords.matches(address, name, password, user.password()).thenAccept(matches -> {
             if (!matches) {
                 throw EtcdError.AUTH_FAILED.exception();

@@ -230,10 +230,10 @@ class CtlCommandsTest {
     }
 
     @Test
-    void warnsWhileAProgramRunsWithoutItsLock(@TempDir Path job) throws IOException {
+    void etcdctlWarnsWhileAProgramRunsWithoutItsLock(@TempDir Path job) throws IOException {
         Path script =
                 Files.writeString(job.resolve("job.sh"), "touch \"$0.runs\"; while [ -e \"$0\" ]; do sleep 0.1; done");
-        try (RunningCommand holder = start("lock m --ttl 600 sh " + script)) {
+        try (RunningCommand holder = start("etcdctl lock m --ttl 600 sh " + script)) {
             try {
                 Conditions.await("the program", () -> Files.exists(job.resolve("job.sh.runs")));
                 assertThat(holder.errors()).isEmpty();

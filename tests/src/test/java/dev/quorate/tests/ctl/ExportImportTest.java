@@ -228,11 +228,14 @@ class ExportImportTest {
                 .put(new PutRequest(Bytes.utf8("lock"), Bytes.EMPTY, lease, false, false, false))
                 .join();
 
-        Program all = from.run("export", "");
+        Program all = from.run("export --skip-leased=false", "");
         assertThat(all.out()).isEqualTo("{\"key\":\"a\",\"value\":\"1\"}\n{\"key\":\"lock\",\"value\":\"\"}\n");
         assertThat(all.err()).startsWith("warning: 1 exported keys have a lease");
-        assertThat(from.run("export --skip-leased", ""))
-                .isEqualTo(new Program(0, "{\"key\":\"a\",\"value\":\"1\"}\n", "omitted 1 keys that have a lease\n"));
+        assertThat(from.run("export", ""))
+                .isEqualTo(new Program(
+                        0,
+                        "{\"key\":\"a\",\"value\":\"1\"}\n",
+                        "omitted 1 keys that have a lease; --skip-leased=false includes them\n"));
     }
 
     @Test

@@ -82,14 +82,17 @@ class GuidanceTest {
     }
 
     @Test
-    void warnsOfIgnoredArgumentsOnlyUnderItsOwnName() {
-        Program put = run("quoratectl put greeting hello world");
-        assertThat(put.exitCode()).isZero();
-        assertThat(put.out()).isEqualTo("OK\n");
-        assertThat(put.err()).startsWith("warning: put ignores 1 of its 3 arguments");
-        assertThat(run("quoratectl get greeting")).isEqualTo(new Program(0, "greeting\nhello\n", ""));
-        assertThat(run("quoratectl get a b c d").err()).startsWith("warning: get ignores 2 of its 4 arguments");
-        assertThat(run("quoratectl txn", "\nput a b c\n\n\n").err()).startsWith("warning: put ignores 1 of");
+    void rejectsSurplusArgumentsOnlyUnderItsOwnName() {
+        for (String request : List.of("put key hello world", "get a b c d", "del a z")) {
+            for (Program result :
+                    List.of(run("quoratectl " + request), run("quoratectl txn", "\n" + request + "\n\n\n"))) {
+                assertThat(result.exitCode()).as(request).isEqualTo(128);
+                assertThat(result.err()).contains("quote a key");
+            }
+        }
+        assertThat(run("quoratectl del a z").err()).contains("add --range");
+        assertThat(run("quoratectl get key")).isEqualTo(new Program(0, "key\nvalue\n", ""));
+        assertThat(run("quoratectl del --range x z")).isEqualTo(new Program(0, "0\n", ""));
 
         assertThat(run("quoratectl put greeting hello")).isEqualTo(new Program(0, "OK\n", ""));
         assertThat(run("etcdctl put greeting hello world")).isEqualTo(new Program(0, "OK\n", ""));

@@ -31,7 +31,9 @@ final class RunningCommand implements Console.User, AutoCloseable {
         Console console = new Console(
                 input, new Output(out), new Output(err), variables, new SystemTimer(), this, new Resources());
         thread = new Thread(() -> code.completeAsync(
-                () -> Programs.named("quoratectl").run(List.of(line.split(" ")), console), Runnable::run));
+                () -> Programs.named(line.startsWith("etcdctl ") ? "etcdctl" : "quoratectl")
+                        .run(List.of(line.replaceFirst("^etcdctl ", "").split(" ")), console),
+                Runnable::run));
         thread.setDaemon(true);
         thread.start();
     }

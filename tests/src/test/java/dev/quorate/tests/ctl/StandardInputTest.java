@@ -47,22 +47,6 @@ class StandardInputTest {
     }
 
     @Test
-    void acceptsAnEmptyLineAsPasswordWithAWarning() {
-        String warning = "warning: the first line of standard input is blank, so the password is empty\n";
-        assertThat(ctl.run("user add root --interactive=false", "\n"))
-                .isEqualTo(new Program(0, "User root created\n", warning));
-        ctl.run("user grant-role root root", "");
-        ctl.run("user add changed:old", "");
-        assertThat(ctl.run("user passwd changed --interactive=false", " \r\n"))
-                .isEqualTo(new Program(0, "Password updated\n", warning));
-        assertThat(ctl.run("user passwd root --interactive=false", "").exitCode())
-                .isEqualTo(128);
-        ctl.run("auth enable", "");
-
-        assertThat(member.auth().authenticate("root", "").join().token()).isNotEmpty();
-    }
-
-    @Test
     void storesNoPasswordThatWasNotRead() throws IOException {
         InputStream closed = InputStream.nullInputStream();
         closed.close();

@@ -208,4 +208,17 @@ class StartedProgramsIT {
         assertThat(MEMBER.kv().range(RangeRequest.of(Bytes.utf8("poor"))).join().count())
                 .isOne();
     }
+
+    @Test
+    void promptsOnStandardErrorAndWithoutEcho() throws Exception {
+        Process terminal =
+                start("script -qec \"'${0%/*/*}/bin/quoratectl' --user root put prompted value > result\" /dev/null");
+        Conditions.await("the prompt", () -> read("out").contains("Password:"));
+        terminal.getOutputStream().write("tulip\n".getBytes(StandardCharsets.UTF_8));
+        terminal.getOutputStream().flush();
+
+        assertThat(terminal.waitFor()).isZero();
+        assertThat(read("result")).isEqualTo("OK\n");
+        assertThat(read("out")).doesNotContain("tulip");
+    }
 }

@@ -19,7 +19,7 @@ function field(name, data = "") {
 }
 
 /**
- * Returns the output of `quoratectl export --array --skip-leased` for a range.
+ * Returns the output of `quoratectl export --array` for a range.
  * @param {import("./store.js").Range} range @param {AbortSignal} signal @param {(count: number) => void} onProgress
  */
 export async function exportRange(range, signal, onProgress) {

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.api.platform;
+
+import org.apiguardian.api.API;
+
+/**
+ * The defaults of {@code quorated} and {@code quoratectl} that the programs in {@code compat/} lack, because etcd's
+ * tests or ordinary scripts depend on etcd's behaviour. The manual's page on compatibility has a row for each.
+ */
+@API(status = API.Status.INTERNAL)
+public enum OwnDefault {
+    ROCKSDB,
+    CONSOLE,
+    REJECT_SETTINGS_BESIDE_FILE,
+    REJECT_FORGOTTEN_STORE,
+    BUMP_RESTORED_REVISION,
+    IDS_FROM_SNAPSHOT,
+    SAVE_LATEST_SNAPSHOT,
+    MIGRATE_TTLS_AND_HIDDEN_KEYS,
+    STOP_PROGRAM_WITHOUT_LOCK,
+    REJECT_SURPLUS_ARGUMENTS,
+    REJECT_EMPTY_PASSWORD,
+    OVERRIDE_ENDPOINTS_VARIABLE;
+
+    /** Returns whether the program of this name, such as {@code quoratectl} or {@code etcd}, has this default. */
+    public boolean appliesTo(String program) {
+        return program.startsWith("quorate");
+    }
+}
