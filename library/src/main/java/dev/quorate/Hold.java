@@ -29,7 +29,7 @@ public interface Hold extends AutoCloseable {
     /**
      * Returns the fencing token, which is the create revision of the key. Each later holder of the name has a greater
      * one, so a resource can refuse a token below the highest that it has seen. After a restore from a snapshot, that
-     * is true only with {@code --bump-revision}.
+     * is true only if it has raised the revision, as {@code quoratectl} does by default.
      */
     long token();
 

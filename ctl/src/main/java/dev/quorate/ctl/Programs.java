@@ -73,7 +73,7 @@ public final class Programs {
         return new Command(name, "Offline tools for Quorate and etcd")
                 .inheritedFlags(OfflineCommands.globalFlags())
                 .add(new Command("snapshot <subcommand>", "Checks and restores snapshots")
-                        .add(OfflineCommands.snapshot(true)))
+                        .add(OfflineCommands.snapshot(name)))
                 .add(OfflineCommands.files())
                 .add(
                         ToolCommands.version(name),
@@ -96,9 +96,9 @@ public final class Programs {
         boolean own = name.equals(OWN_NAME);
         add(root, "Key-value commands", List.of(LeaseCommands.create()));
         add(root, "Cluster maintenance commands", ClusterCommands.all());
-        Command snapshot = SnapshotSave.group(own).add(OfflineCommands.snapshot(own));
+        Command snapshot = SnapshotSave.group(name).add(OfflineCommands.snapshot(name));
         add(root, "Cluster maintenance commands", List.of(own ? snapshot : snapshot.add(SnapshotSave.abbreviation())));
-        add(root, "Cluster maintenance commands", List.of(OfflineCommands.migration()));
+        add(root, "Cluster maintenance commands", List.of(OfflineCommands.migration(name)));
         add(root, "Concurrency commands", RecipeCommands.all());
         add(root, "Authentication commands", AuthCommands.all());
         if (own) {

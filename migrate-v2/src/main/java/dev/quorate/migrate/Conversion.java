@@ -53,7 +53,7 @@ final class Conversion {
             boolean hidden,
             @Nullable Transformer transformer) {
         /**
-         * Returns the id of the migrated cluster. The default settings keep it. Members with different settings get
+         * Returns the id of the migrated cluster. The settings of etcdctl keep it. Members with different settings get
          * different ids, so that they refuse each other instead of serving different keys.
          */
         long clusterId(long before) {

@@ -35,11 +35,11 @@ public final class Migration {
     private @Nullable Path target;
     private @Nullable Transformer transformer;
     private String storage = "bbolt";
-    private TtlMode ttl = TtlMode.KEEP;
+    private TtlMode ttl = TtlMode.LEASE;
     private Bytes prefix = Bytes.EMPTY;
     private boolean auth;
     private boolean mayOpen;
-    private boolean hidden;
+    private boolean hidden = true;
     private Differences differences = new Differences();
 
     private Migration(Path source, Clock clock) {
@@ -94,7 +94,7 @@ public final class Migration {
         return this;
     }
 
-    /** Sets the treatment of nodes with a TTL. */
+    /** Sets the treatment of nodes with a TTL. By default, they get leases. */
     public Migration ttl(TtlMode mode) {
         ttl = mode;
         return this;
@@ -125,7 +125,7 @@ public final class Migration {
         return this;
     }
 
-    /** Sets whether the nodes whose names begin with an underscore are migrated. {@code etcdctl migrate} omits them. */
+    /** Sets whether the nodes whose names begin with an underscore are migrated, as they are by default. */
     public Migration hidden(boolean withHidden) {
         hidden = withHidden;
         return this;
@@ -230,6 +230,7 @@ public final class Migration {
     }
 
     private Conversion.Settings settings() {
-        return new Conversion.Settings(prefix, ttl, auth, mayOpen, hidden, transformer);
+        TtlMode mode = transformer != null && ttl == TtlMode.LEASE ? TtlMode.KEEP : ttl;
+        return new Conversion.Settings(prefix, mode, auth, mayOpen, hidden, transformer);
     }
 }

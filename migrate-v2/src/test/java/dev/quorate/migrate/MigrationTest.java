@@ -33,7 +33,7 @@ final class MigrationTest {
     private Path folder;
 
     private MigrationReport migrate(Path dataDir) throws IOException {
-        return Migration.of(dataDir, RecordedMember.CLOCK).run(keys -> {});
+        return asEtcdctl(dataDir).run(keys -> {});
     }
 
     @ParameterizedTest
@@ -82,6 +82,10 @@ final class MigrationTest {
                 StoredKeys.hash(RecordedMember.database(dataDir), 0).hash());
     }
 
+    private static Migration asEtcdctl(Path dataDir) {
+        return Migration.of(dataDir, RecordedMember.CLOCK).ttl(TtlMode.KEEP).hidden(false);
+    }
+
     @Test
     void keepsTheOldDataUnchanged() throws IOException {
         RecordedMember.unpack("snapshot", folder);
@@ -100,7 +104,7 @@ final class MigrationTest {
         Map<String, Bytes> before = files(folder.resolve("old"));
         Path target = folder.resolve("new");
 
-        Migration.of(folder.resolve("old"), RecordedMember.CLOCK).target(target).run(keys -> {});
+        asEtcdctl(folder.resolve("old")).target(target).run(keys -> {});
 
         assertThat(files(folder.resolve("old"))).isEqualTo(before);
         assertThat(RecordedMember.keys(target)).hasSize(26);
@@ -124,7 +128,7 @@ final class MigrationTest {
     void givesLeasesToKeysWithATtl() throws IOException {
         RecordedMember.unpack("log", folder);
 
-        Migration.of(folder, RecordedMember.CLOCK).ttl(TtlMode.LEASE).run(keys -> {});
+        asEtcdctl(folder).ttl(TtlMode.LEASE).run(keys -> {});
 
         assertThat(RecordedMember.keys(folder).stream()
                         .filter(key -> key.lease() != 0)
@@ -136,8 +140,7 @@ final class MigrationTest {
     void omitsKeysWithATtl() throws IOException {
         RecordedMember.unpack("log", folder);
 
-        MigrationReport report =
-                Migration.of(folder, RecordedMember.CLOCK).ttl(TtlMode.DROP).run(keys -> {});
+        MigrationReport report = asEtcdctl(folder).ttl(TtlMode.DROP).run(keys -> {});
 
         assertThat(RecordedMember.keys(folder).stream().map(key -> key.key().toUtf8()))
                 .doesNotContain("/ttl/long", "/ttl/refresh")
@@ -149,7 +152,7 @@ final class MigrationTest {
     void selectsKeysByPrefix() throws IOException {
         RecordedMember.unpack("log", folder);
 
-        Migration.of(folder, RecordedMember.CLOCK).prefix(Bytes.utf8("/dir/a")).run(keys -> {});
+        asEtcdctl(folder).prefix(Bytes.utf8("/dir/a")).run(keys -> {});
 
         assertThat(RecordedMember.keys(folder).stream().map(key -> key.key().toUtf8()))
                 .containsExactly("/dir/a/b", "/dir/a/c");
@@ -161,9 +164,7 @@ final class MigrationTest {
         RecordedMember.unpack("log", folder);
         Map<String, Bytes> before = files(folder);
 
-        assertThatThrownBy(() -> Migration.of(folder, RecordedMember.CLOCK)
-                        .prefix(Bytes.utf8(prefix))
-                        .run(keys -> {}))
+        assertThatThrownBy(() -> asEtcdctl(folder).prefix(Bytes.utf8(prefix)).run(keys -> {}))
                 .hasMessageContaining("matches no key to migrate");
 
         assertThat(files(folder)).isEqualTo(before);
@@ -172,7 +173,7 @@ final class MigrationTest {
     @Test
     void warnsOfEachPropertyThatTheResultLacks() throws IOException {
         RecordedMember.unpack("log", folder);
-        Migration migration = Migration.of(folder, RecordedMember.CLOCK);
+        Migration migration = asEtcdctl(folder);
 
         migration.dryRun(keys -> {});
         assertThat(String.join("\n", migration.differences().warnings()))
@@ -189,7 +190,7 @@ final class MigrationTest {
         RecordedMember.unpack("log", folder);
         Map<String, Bytes> before = files(folder);
 
-        MigrationReport report = Migration.of(folder, RecordedMember.CLOCK).dryRun(keys -> {});
+        MigrationReport report = asEtcdctl(folder).dryRun(keys -> {});
 
         assertThat(report.keys()).isEqualTo(26);
         assertThat(files(folder)).isEqualTo(before);
@@ -203,7 +204,7 @@ final class MigrationTest {
         ProcessBuilder program = new ProcessBuilder(
                 "sh", "-c", "cat > '" + seen + "'; printf '\\005\\0\\0\\0\\0\\0\\0\\0\\012\\001k\\030\\007'");
 
-        Migration.of(folder, RecordedMember.CLOCK)
+        asEtcdctl(folder)
                 .transformer(new ProgramTransformer(program, RecordedMember.CLOCK))
                 .run(keys -> {});
 
@@ -221,7 +222,7 @@ final class MigrationTest {
     void keepsSeveralKeysOfOneRevision() throws IOException {
         RecordedMember.unpack("log", folder);
 
-        Migration.of(folder, RecordedMember.CLOCK)
+        asEtcdctl(folder)
                 .transformer((nodes, keys) -> List.of(key("a", 0), key("b", 0)).forEach(keys))
                 .run(keys -> {});
 
@@ -233,7 +234,7 @@ final class MigrationTest {
         RecordedMember.unpack("log", folder);
         Map<String, Bytes> before = files(folder);
 
-        assertThatThrownBy(() -> Migration.of(folder, RecordedMember.CLOCK)
+        assertThatThrownBy(() -> asEtcdctl(folder)
                         .transformer((nodes, keys) -> keys.accept(key("a\n", 5)))
                         .run(keys -> {}))
                 .hasMessageContaining("the lease of the key \"a\\n\" does not exist");
@@ -245,8 +246,7 @@ final class MigrationTest {
     void countsTheUsersAndRolesOfTheResult() throws IOException {
         RecordedMember.unpack("log", folder);
 
-        MigrationResult result =
-                Migration.of(folder, RecordedMember.CLOCK).auth(true).resultOfRun(keys -> {});
+        MigrationResult result = asEtcdctl(folder).auth(true).resultOfRun(keys -> {});
 
         assertThat(result.counts()).isEqualTo(new MigrationResult.Counts(26, 26, 0, 0, 2, 2));
         assertThat(result.hash()).isEqualTo(hash(folder));
@@ -257,12 +257,11 @@ final class MigrationTest {
         RecordedMember.unpack("log", folder);
         ProcessBuilder program = new ProcessBuilder("sh", "-c", "cat > /dev/null; exit 3");
 
-        assertThatThrownBy(() -> Migration.of(folder, RecordedMember.CLOCK)
+        assertThatThrownBy(() -> asEtcdctl(folder)
                         .transformer(new ProgramTransformer(program, RecordedMember.CLOCK))
                         .run(keys -> {}))
                 .hasMessage("exit status 3");
         assertThat(folder.resolve("member.v2")).doesNotExist();
-        assertThat(Migration.of(folder, RecordedMember.CLOCK).dryRun(keys -> {}).keys())
-                .isEqualTo(26);
+        assertThat(asEtcdctl(folder).dryRun(keys -> {}).keys()).isEqualTo(26);
     }
 }

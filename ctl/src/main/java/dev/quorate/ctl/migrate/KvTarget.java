@@ -179,7 +179,8 @@ final class KvTarget implements LiveTarget {
     }
 
     private IllegalArgumentException refusal(String reason) {
-        return new IllegalArgumentException(reason + "; nothing was changed. " + remedy());
+        return new IllegalArgumentException(reason + "; nothing was changed. " + remedy()
+                + ". To keep them, copy each other directory by a run with its own --prefix");
     }
 
     private String remedy() {

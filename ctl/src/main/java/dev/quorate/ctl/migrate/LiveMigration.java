@@ -117,6 +117,7 @@ public final class LiveMigration {
         for (String name : OFFLINE_FLAGS) {
             Flag flag = arguments.flag(name);
             if (flag != null
+                    && arguments.isSet(name)
                     && (flag.kind() == Flag.Kind.BOOL
                             ? arguments.bool(name)
                             : !arguments.text(name).equals(flag.value()))) {
@@ -213,7 +214,7 @@ public final class LiveMigration {
         differences.warnings().forEach(console.err()::println);
         console.err()
                 .println("a live copy omits hidden keys (_name), users, roles and keys of the v3 API, and cannot count"
-                        + " them; a migration with --data-dir, --with-hidden and --with-auth keeps them")
+                        + " them; quoratectl migrate with --data-dir and --with-auth keeps them")
                 .flush();
     }
 

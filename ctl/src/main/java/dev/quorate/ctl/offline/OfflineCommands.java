@@ -21,13 +21,10 @@ public final class OfflineCommands {
         };
     }
 
-    /**
-     * Creates the subcommands of {@code snapshot}.
-     *
-     * @param withVersion whether {@code status} prints the storage version
-     */
-    public static List<Command> snapshot(boolean withVersion) {
-        return List.of(SnapshotStatusCommand.create(withVersion), SnapshotRestoreCommand.create());
+    /** Creates the subcommands of {@code snapshot}. */
+    public static List<Command> snapshot(String program) {
+        return List.of(
+                SnapshotStatusCommand.create(!program.equals("etcdctl")), SnapshotRestoreCommand.create(program));
     }
 
     /** Creates the command that defragments the storage of a stopped member. */
@@ -60,8 +57,8 @@ public final class OfflineCommands {
     }
 
     /** Creates the command that converts data of etcd's v2 API. */
-    public static Command migration() {
-        return V2MigrationCommand.create();
+    public static Command migration(String program) {
+        return V2MigrationCommand.create(program);
     }
 
     /** Creates the commands for files and data directories. */

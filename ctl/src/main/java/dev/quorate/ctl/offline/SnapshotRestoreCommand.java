@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.offline;
 
+import dev.quorate.api.platform.OwnDefault;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.ctl.io.Console;
@@ -44,7 +45,8 @@ final class SnapshotRestoreCommand {
 
     private SnapshotRestoreCommand() {}
 
-    static Command create() {
+    static Command create(String program) {
+        long bump = OwnDefault.BUMP_RESTORED_REVISION.appliesTo(program) ? SnapshotRestore.DEFAULT_BUMP : 0;
         return new Command("restore <file>", "Creates the data directory of a new cluster from a snapshot")
                 .description("""
                     Creates the data directory of a new cluster from a snapshot of etcd or Quorate.
@@ -53,12 +55,16 @@ final class SnapshotRestoreCommand {
                     --initial-advertise-peer-urls, and with the same --initial-cluster. If the command is interrupted,
                     run it again. Quorate rejects a half-restored directory, but etcd would start on it with no data.
 
+                    The revision rises by --bump-revision, and all earlier revisions count as compacted, so that
+                    watchers reload their keys, and fencing tokens do not fall. --bump-revision 0 keeps the history, and
+                    is safe only if no write has followed the snapshot.
+
                     With --database-url, it instead restores into a store in PostgreSQL that was never written, and
                     rejects the flags of a data directory. Run it once, before any instance starts.
 
                     - Current keys keep their revisions. Users and roles are kept, and leases get their full TTL.
                       History, members, alarms and a pending downgrade are dropped.
-                    - The store's revision exceeds the snapshot's, plus any --bump-revision.
+                    - The store's revision exceeds the snapshot's, plus --bump-revision if you give that flag.
                     - An interrupted restore leaves the store empty or complete. --dry-run does not contact the
                       database.
                     - The quota is at least twice the data's size, unless an instance sets --quota-backend-bytes. Above
@@ -84,10 +90,12 @@ final class SnapshotRestoreCommand {
                         Flag.bool("dry-run", "check the flags and the snapshot without writing anything"),
                         Flag.bool("skip-hash-check", "accept a file without a hash, such as a copy of member/snap/db"),
                         Flag.unsigned("initial-memory-map-size", 10737418240L, "accepted for compatibility"),
-                        Flag.unsigned("bump-revision", 0, "amount to add to the snapshot's latest revision"),
+                        Flag.unsigned("bump-revision", bump, "amount to add to the snapshot's latest revision"),
                         Flag.bool(
                                 "mark-compacted",
-                                "mark all revisions of the snapshot as compacted; use with --bump-revision"))
+                                bump == 0
+                                        ? "mark all revisions of the snapshot as compacted; use with --bump-revision"
+                                        : "accepted for compatibility; --bump-revision implies it"))
                 .runs(SnapshotRestoreCommand::run);
     }
 
@@ -95,11 +103,17 @@ final class SnapshotRestoreCommand {
         if (arguments.count() != 1) {
             throw ExitException.badArguments("snapshot restore requires exactly one argument");
         }
-        long bump = arguments.number("bump-revision");
+        boolean database = DATABASE_FLAGS.stream().anyMatch(arguments::isSet);
+        long bump = database && !arguments.isSet("bump-revision") ? 0 : arguments.number("bump-revision");
         if (bump != 0 != arguments.bool("mark-compacted")) {
-            throw ExitException.badArguments("--mark-compacted required if --revision-bump > 0");
+            if (!OwnDefault.BUMP_RESTORED_REVISION.appliesTo(arguments.program())) {
+                throw ExitException.badArguments("--mark-compacted required if --revision-bump > 0");
+            } else if (arguments.isSet("mark-compacted")) {
+                throw ExitException.badArguments("--mark-compacted contradicts --bump-revision " + bump
+                        + ": omit it, because a restore compacts exactly if it bumps the revision");
+            }
         }
-        if (DATABASE_FLAGS.stream().anyMatch(arguments::isSet)) {
+        if (database) {
             LoggedWarnings warnings = LoggedWarnings.printTo(console);
             try {
                 intoDatabase(arguments, console, bump);
@@ -127,6 +141,7 @@ final class SnapshotRestoreCommand {
                     .token(arguments.text("initial-cluster-token"))
                     .skipHashCheck(arguments.bool("skip-hash-check"))
                     .bumpRevision(bump)
+                    .idsFromSnapshot(OwnDefault.IDS_FROM_SNAPSHOT.appliesTo(arguments.program()))
                     .dryRun(arguments.bool("dry-run"))
                     .progress(bytes -> progress.update(Math.min(bytes, fileBytes), fileBytes));
             if (!arguments.text("wal-dir").isEmpty()) {

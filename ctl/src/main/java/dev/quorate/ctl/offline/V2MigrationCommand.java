@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.offline;
 
+import dev.quorate.api.platform.OwnDefault;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.io.ChildProcess;
 import dev.quorate.ctl.io.Console;
@@ -28,7 +29,9 @@ import java.util.List;
 final class V2MigrationCommand {
     private V2MigrationCommand() {}
 
-    static Command create() {
+    static Command create(String program) {
+        boolean keepsAll = OwnDefault.MIGRATE_TTLS_AND_HIDDEN_KEYS.appliesTo(program);
+        Flag hidden = Flag.bool("with-hidden", "migrate hidden keys and directories, whose names begin with _");
         return new Command("migrate", "Migrates keys in a v2 store to a mvcc store")
                 .description("""
                     Converts the v2 data of a stopped etcd member (etcd 2.0 to 3.5) to v3 keys. Stop all members of the
@@ -38,8 +41,8 @@ final class V2MigrationCommand {
                     - Each v2 key with a value becomes a v3 key. Bytes that are not valid UTF-8 become U+FFFD.
                     - The created index and the modified index become the create revision and the mod revision. If the
                       v3 store was ever written to, its latest revision is added to both.
-                    - By default, a key with a TTL no longer expires. --ttl=lease attaches a lease with the remaining
-                      time, and --ttl=drop leaves the key out.
+                    - With --ttl=lease, a key with a TTL gets a lease with the remaining time. With --ttl=keep or a
+                      --transformer, it no longer expires. --ttl=drop leaves the key out.
                     - Empty directories disappear. --report lists them, and quotes a name that has a space or a special
                       character.
                     - --with-auth keeps authentication enabled, for v3 clients too, but v3 has no anonymous guest
@@ -66,13 +69,13 @@ final class V2MigrationCommand {
                         Flag.string("storage", "bbolt", "storage engine of the new data: rocksdb, h2 or bbolt"),
                         Flag.string(
                                 "ttl",
-                                "keep",
+                                keepsAll ? "lease" : "keep",
                                 "what to do with keys that have a TTL: keep (without the TTL), lease or drop"),
                         Flag.string("prefix", "", "migrate only keys with this prefix"),
                         Flag.bool(
                                 "with-auth",
                                 "keep v2 authentication, users and roles; =false lets v2 keys lose their protection"),
-                        Flag.bool("with-hidden", "also migrate hidden keys and directories, whose names begin with _"),
+                        keepsAll ? hidden.byDefault() : hidden,
                         Flag.strings("from", "", "client URLs of a running v2 cluster to copy from"),
                         Flag.string("from-cacert", "", "CA bundle of the v2 cluster; defaults to the system's CAs"),
                         Flag.string("from-cert", "", "client certificate file for the v2 cluster"),
@@ -112,6 +115,11 @@ final class V2MigrationCommand {
             console.err().println(destination(Path.of(dataDir).toAbsolutePath(), arguments));
             writeReport(result.report().omitted(), arguments);
         });
+        if (arguments.isSet("endpoints")) { // etcd's guide to the migration passes that flag
+            console.err()
+                    .println("sent nothing to --endpoints, because --data-dir converts only that directory; to copy"
+                            + " keys into a running cluster, use --from");
+        }
     }
 
     private static void refuseFlagsWithoutEffect(Arguments arguments) {
@@ -190,6 +198,8 @@ final class V2MigrationCommand {
     private static TtlMode ttl(Arguments arguments) {
         if (arguments.bool("no-ttl")) {
             return TtlMode.DROP;
+        } else if (!arguments.isSet("ttl") && !arguments.text("transformer").isEmpty()) {
+            return TtlMode.KEEP;
         }
         return switch (arguments.text("ttl")) {
             case "keep" -> TtlMode.KEEP;

@@ -59,7 +59,7 @@ public interface Roster {
             return CompletableFuture.failedFuture(
                     new EtcdException(
                             StatusCode.FAILED_PRECONDITION,
-                            "the log is not in a database, so nothing was discarded: on Raft, the flags --bump-revision and --mark-compacted of a restore have this effect"));
+                            "the log is not in a database, so nothing was discarded: on Raft, \"quoratectl snapshot restore\" has this effect"));
         }
     }
 }

@@ -7,6 +7,7 @@ import dev.quorate.migrate.Differences;
 import dev.quorate.migrate.Differences.Kind;
 import dev.quorate.migrate.MigrationReport.Omitted;
 import dev.quorate.migrate.MigrationReport.Reason;
+import dev.quorate.migrate.TtlMode;
 import dev.quorate.migrate.live.CopiedKeys.Content;
 import dev.quorate.migrate.live.LiveTarget.Put;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ final class Comparison implements V2Cluster.Listing {
     private boolean hasOldMatch;
     private @Nullable Bytes oldDifferent;
     private @Nullable Bytes oldMissing;
+    private @Nullable Bytes oldMissingWithoutTtl;
 
     /**
      * @param index index of the listing
@@ -104,6 +106,7 @@ final class Comparison implements V2Cluster.Listing {
             hasOldMatch = true;
         } else if (old && held == null) {
             oldMissing = key;
+            oldMissingWithoutTtl = file.ttlSeconds() == 0 ? key : oldMissingWithoutTtl;
         } else if (old && !equal) {
             oldDifferent = key;
         }
@@ -186,10 +189,17 @@ final class Comparison implements V2Cluster.Listing {
         return hasOldMatch;
     }
 
-    /** Returns an old file that has another value in the copy or, optionally, is missing there; null if none. */
+    /**
+     * Returns an old file that has another value in the copy, or that the copy must have and lacks; null if none.
+     *
+     * @param copiedWith how the copy has treated TTLs; null if that is unknown
+     */
     @Nullable
-    Bytes oldDifference(boolean orMissing) {
-        return oldDifferent == null && orMissing ? oldMissing : oldDifferent;
+    Bytes oldDifference(@Nullable TtlMode copiedWith) {
+        if (oldDifferent != null || copiedWith == null || copiedWith == TtlMode.DROP) {
+            return oldDifferent;
+        }
+        return copiedWith == TtlMode.KEEP ? oldMissing : oldMissingWithoutTtl;
     }
 
     /** Reads the target and checks that it equals the listing. A key with a lease may have expired meanwhile. */

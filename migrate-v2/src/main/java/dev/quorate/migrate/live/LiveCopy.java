@@ -262,7 +262,7 @@ public final class LiveCopy {
         if (planned.index() < position) {
             return "it has reached the index " + position + ", and this source only " + planned.index();
         }
-        Bytes old = planned.oldDifference(saved != null && saved.ttl() == TtlMode.KEEP);
+        Bytes old = planned.oldDifference(saved == null ? null : saved.ttl());
         if (old != null) {
             return "it differs in the key " + KeyText.of(old) + ", which has not changed in this source since then";
         }

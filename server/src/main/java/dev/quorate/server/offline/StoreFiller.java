@@ -148,22 +148,25 @@ final class StoreFiller {
         return !NOT_TAKEN.contains(bucket);
     }
 
-    /**
-     * Returns the row key of the last revision of a snapshot plus an amount; null if the amount is 0.
-     *
-     * @throws IllegalArgumentException if the sum is too large
-     */
-    static @Nullable Bytes bumpedRevision(SnapshotFile file, long amount) {
-        if (amount == 0) {
-            return null;
-        }
+    static long lastRevision(SnapshotFile file) {
         long latest = 0;
         try (Cursor keys = new SnapshotRows(file).scan(Buckets.KEY, Bytes.EMPTY, null, false)) {
             while (keys.next()) {
                 latest = RevisionKeys.main(keys.key());
             }
         }
-        if (amount > Long.MAX_VALUE - latest) {
+        return latest;
+    }
+
+    /**
+     * Returns the row key of the last revision of a snapshot plus an amount; null if the amount is 0.
+     *
+     * @throws IllegalArgumentException if the sum is too large
+     */
+    static @Nullable Bytes bumpedRevision(long latest, long amount) {
+        if (amount == 0) {
+            return null;
+        } else if (amount > Long.MAX_VALUE - latest) {
             throw new IllegalArgumentException("revision " + latest + " cannot be bumped by " + amount);
         }
         return RevisionKeys.of(latest + amount, 0);

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.storage.bbolt;
 
+import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.snapshot.SnapshotImage;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageReader;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.apiguardian.api.API;
@@ -23,6 +25,19 @@ public final class BboltFormat implements SnapshotFormat {
 
     @Override
     public SnapshotFile open(Path file) {
+        try {
+            Path real = file.toRealPath();
+            if (real.endsWith(BboltEngine.FILE)) {
+                new LocalDisk(true).openReadOnly(real).close();
+            }
+        } catch (Disk.FileInUseException e) {
+            throw new SnapshotException(
+                    file + " is the store of a running member, and changes while it is read: stop"
+                            + " that member, or save a snapshot of it with \"quoratectl snapshot save FILE\", and use that file",
+                    null);
+        } catch (IOException _) {
+            // The next call reports a file that cannot be read.
+        }
         return BboltFile.open(file);
     }
 

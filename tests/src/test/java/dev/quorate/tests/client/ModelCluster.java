@@ -239,6 +239,8 @@ final class ModelCluster {
                 SnapshotRestore.of(snapshot, data)
                         .name(name(i))
                         .token(token)
+                        .bumpRevision(0) // as with etcdutl, the hardest case for the clients
+                        .idsFromSnapshot(false)
                         .initialCluster(peers)
                         .run();
             } else {

@@ -176,7 +176,7 @@ class DoctorTest extends EmbeddedNodes {
         for (Node node : nodes) {
             succeeds(
                     node.url,
-                    "snapshot restore " + snapshots.get(node == m3 ? 1 : 0) + " --name " + node.name
+                    "snapshot restore --bump-revision 0 " + snapshots.get(node == m3 ? 1 : 0) + " --name " + node.name
                             + " --data-dir " + work.resolve(node.name) + " --initial-cluster " + initialCluster()
                             + " --initial-advertise-peer-urls " + node.peerUrl);
         }

@@ -45,7 +45,8 @@ class OutvotedMemberTest extends EmbeddedNodes {
             }
             succeeds(
                     node.url,
-                    "snapshot restore " + file + " --storage bbolt --name " + node.name + dataDir(node)
+                    "snapshot restore " + file + " --bump-revision 0 --storage bbolt --name " + node.name
+                            + dataDir(node)
                             + " --initial-cluster " + initialCluster() + " --initial-advertise-peer-urls "
                             + node.peerUrl);
             node.settings.put("autopilot", String.valueOf(autopilot));

@@ -59,6 +59,7 @@ class InterruptedCommandsTest {
         Interruptions.Step restore = files -> SnapshotRestore.of(snapshot, data(files))
                 .storage(engine)
                 .walDir(files.resolve("wal"))
+                .bumpRevision(0)
                 .run();
         Interruptions states = Interruptions.of(root, restore);
         assertThat(states.count()).isGreaterThan(15);

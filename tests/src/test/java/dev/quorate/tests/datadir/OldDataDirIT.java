@@ -267,7 +267,7 @@ class OldDataDirIT {
 
     private static EmbeddedMember startFrom(String snapshot) {
         Path data = Path.of(snapshot + ".etcd");
-        offline("snapshot", "restore", snapshot, "--data-dir=" + data);
+        offline("snapshot", "restore", "--bump-revision=0", snapshot, "--data-dir=" + data);
         return on(data).start(LIMIT);
     }
 
@@ -513,7 +513,7 @@ class OldDataDirIT {
         Path backups = work.resolve("unpacked");
         unpack("backups-a62ea136.tar.gz", "backups", backups);
         Path older = backups.resolve("backup-2026-12-29T19-11-29Z.db");
-        offline("snapshot", "restore", older.toString(), "--data-dir=" + work.resolve("data"));
+        offline("snapshot", "restore", "--bump-revision=0", older.toString(), "--data-dir=" + work.resolve("data"));
         try (EmbeddedMember server = start()) {
             assertThat(etcdctl(server, "get", "", "--prefix")).isEqualTo("k1\nv1\nk2\nv2\nlast\n2\n");
         }
@@ -607,7 +607,12 @@ class OldDataDirIT {
     private void restore(String archive, String snapshot) throws IOException, InterruptedException {
         Path files = work.resolve("unpacked");
         unpack(archive, "files", files);
-        offline("snapshot", "restore", files.resolve(snapshot).toString(), "--data-dir=" + work.resolve("data"));
+        offline(
+                "snapshot",
+                "restore",
+                "--bump-revision=0",
+                files.resolve(snapshot).toString(),
+                "--data-dir=" + work.resolve("data"));
     }
 
     private EmbeddedMember start() {

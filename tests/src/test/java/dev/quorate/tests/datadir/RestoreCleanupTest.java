@@ -51,7 +51,10 @@ class RestoreCleanupTest {
     }
 
     private SnapshotRestore restore(Path target, Path log) {
-        return SnapshotRestore.of(snapshot, target).storage("h2").walDir(log);
+        return SnapshotRestore.of(snapshot, target)
+                .storage("h2")
+                .bumpRevision(0)
+                .walDir(log);
     }
 
     @Test

@@ -151,7 +151,8 @@ class UncommittedTailTest {
 
     @Test
     void readersOfTheStoreFileWarnThatItLacksIt() {
-        String restore = "quoratectl snapshot restore DIR/data/member/snap/db --skip-hash-check --data-dir DIR/";
+        String restore =
+                "quoratectl snapshot restore --bump-revision 0 DIR/data/member/snap/db --skip-hash-check --data-dir DIR/";
         create("bbolt");
         assertThat(new CommandLines(() -> {}).run(restore + "complete", work))
                 .startsWith("0 ")
@@ -224,7 +225,8 @@ class UncommittedTailTest {
         CommandLines lines = new CommandLines(() -> {});
         String output = lines.run("quoratectl snapshot save DIR/saved.db --data-dir DIR/data", work);
         assertThat(output).startsWith("0 ");
-        assertThat(lines.run("quoratectl snapshot restore DIR/saved.db --data-dir DIR/restored", work))
+        assertThat(lines.run(
+                        "quoratectl snapshot restore --bump-revision 0 DIR/saved.db --data-dir DIR/restored", work))
                 .startsWith("0 ");
         try (EmbeddedMember member = EmbeddedMember.on(work.resolve("restored")).start()) {
             assertThat(keys(member, false)).containsExactly(expected);

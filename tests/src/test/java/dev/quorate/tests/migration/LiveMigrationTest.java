@@ -85,7 +85,7 @@ class LiveMigrationTest {
 
     @Test
     void keepsADirectoryWhoseTtlChanges() {
-        CopyRun run = CopyRun.start(target, source);
+        CopyRun run = CopyRun.start(target, source, "--ttl=keep");
         assertThat(run.awaitFollowing()).isTrue();
         source.write(new Change("update", "/app", null, 3600));
         source.set("/mark", "");
@@ -148,11 +148,19 @@ class LiveMigrationTest {
     }
 
     @Test
+    void namesThePrefixAsTheWayIntoAStoreInUse() {
+        target.member.client().put("/live/mode", "fast");
+        assertThat(refusal(source)).contains("its own --prefix");
+        assertThat(copy("--prefix=/app")).contains("a live copy with their --prefix");
+        assertThat(target.values("/")).containsKeys("/app/a", "/live/mode");
+    }
+
+    @Test
     void copiesOnePrefixAfterTheOther() {
         copy("--prefix=/app");
         copy("--prefix=/web");
         source.set("/app/a", "new");
-        assertThat(copy("--prefix=/app", "--ttl=drop")).contains("warning: the keys were copied with --ttl=keep");
+        assertThat(copy("--prefix=/app", "--ttl=drop")).contains("warning: the keys were copied with --ttl=lease");
         assertEqual();
         assertThat(refusal(source)).contains("overlapping prefix /app");
     }

@@ -211,7 +211,8 @@ class MigrationModelTest {
     void membersWithDifferentSettingsBelongToDifferentClusters() throws IOException {
         V2History history = V2History.of(set("/app/a", "1"), set("/web/a", "1"));
         List<Long> ids = new ArrayList<>();
-        for (String flags : List.of("", " --prefix=/app", " --prefix=/web", " --ttl=lease", " --prefix=/app")) {
+        for (String flags :
+                List.of(" --ttl=keep --with-hidden=false", " --prefix=/app", " --prefix=/web", "", " --prefix=/app")) {
             Path data = work.resolve("m" + ids.size());
             EtcdFiles.single().write(data, 0, history, Progress.inLog(history));
             String output = lines.run("quoratectl migrate --data-dir DIR" + flags, data);

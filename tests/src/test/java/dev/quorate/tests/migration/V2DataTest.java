@@ -243,4 +243,20 @@ class V2DataTest {
 
         assertThat(lines.run(MIGRATE, data())).startsWith("1 ").contains("the v3 store has applied entry 2");
     }
+
+    @ParameterizedTest
+    @CsvSource({"quoratectl, true", "etcdctl, false"})
+    void onlyEtcdctlDropsTtlsAndHiddenKeys(String program, boolean keeps) throws IOException {
+        V2History history = V2History.of(
+                set("/_network/config", "subnet"), new V2History.Step(V2History.Kind.SET, "/leader", "a", 600));
+        EtcdFiles.single().write(data(), 0, history, Progress.inLog(history));
+        assertThat(lines.run(program + " --endpoints 127.0.0.1:1 migrate --data-dir DIR", data()))
+                .startsWith("0 ")
+                .contains("sent nothing to --endpoints");
+
+        try (EmbeddedMember member = Members.start(data(), null, "bbolt")) {
+            assertThat(member.client().get("/_network/config").isPresent()).isEqualTo(keeps);
+            assertThat(member.leases().leases().join().ids()).hasSize(keeps ? 1 : 0);
+        }
+    }
 }

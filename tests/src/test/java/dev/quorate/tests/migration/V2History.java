@@ -53,7 +53,7 @@ record V2History(List<Step> steps) {
 
     /** Flags of a migration. */
     record Options(String prefix, String ttl, boolean hidden) {
-        static final Options DEFAULTS = new Options("", "keep", false);
+        static final Options DEFAULTS = new Options("", "lease", true);
 
         static Options of(Random random) {
             return new Options(

@@ -88,7 +88,7 @@ class DamagedSnapshotTest {
         Path target = work.resolve("target" + number);
         Files.write(file, bytes);
         try {
-            SnapshotRestore.of(file, target).storage("h2").run();
+            SnapshotRestore.of(file, target).storage("h2").bumpRevision(0).run();
         } catch (SnapshotException e) {
             assertThat(target).as("%s, seed %d", number, seed).doesNotExist();
             return FailureText.of(e);

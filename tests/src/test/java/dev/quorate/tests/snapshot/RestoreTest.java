@@ -113,6 +113,7 @@ class RestoreTest {
                 .storage(storage)
                 .name("one")
                 .token("another")
+                .bumpRevision(0)
                 .initialCluster(Map.of("one", List.of("http://127.0.0.1:28002")))
                 .run();
 
@@ -170,7 +171,11 @@ class RestoreTest {
                 .isInstanceOf(SnapshotException.class)
                 .hasMessageContaining("expected sha256 [");
         assertThat(target).doesNotExist();
-        SnapshotRestore.of(file, target).storage("h2").skipHashCheck(true).run();
+        SnapshotRestore.of(file, target)
+                .storage("h2")
+                .skipHashCheck(true)
+                .bumpRevision(0)
+                .run();
         try (EmbeddedMember member = start("h2")) {
             assertThat(member.maintenance().hashKv(0).join().hash()).isEqualTo(saved.hash());
         }

@@ -229,6 +229,7 @@ class SnapshotIT {
         run("etcdutl", restore.toArray(String[]::new));
         SnapshotRestore.of(file, home("quorate").resolve("data"))
                 .bumpRevision(bump)
+                .idsFromSnapshot(false)
                 .run();
         try (ServerProcess realEtcd = ServerProcess.start(etcd, work.resolve("etcdutl"), List.of());
                 ServerProcess quorate =
