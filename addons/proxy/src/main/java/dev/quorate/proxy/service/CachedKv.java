@@ -66,8 +66,9 @@ record CachedKv(Kv kv, KvCache cache, boolean readsCached, ProxyMetrics metrics)
             }
             metrics.miss();
         }
+        long began = cache.now();
         CompletableFuture<RangeResponse> response = kv.range(request);
-        response.thenAccept(complete -> cache.add(serializable, complete));
+        response.thenAccept(complete -> cache.add(serializable, complete, began));
         return response; // not the future of the cache, so that a client can cancel the call
     }
 

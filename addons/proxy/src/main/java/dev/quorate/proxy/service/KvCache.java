@@ -15,11 +15,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Responses to reads, for later serializable reads. A write through the proxy removes the responses that contain its
- * keys; the proxy does not see other writes. The least recently used range is evicted first. Thread-safe.
+ * keys; the proxy does not see other writes, so each response expires soon. The least recently used range is evicted
+ * first. Thread-safe.
  *
  * <p>Source: etcd v3.7.1, {@code server/proxy/grpcproxy/cache/store.go}.
  */
@@ -29,16 +32,23 @@ final class KvCache {
     /** Larger responses would displace too many others. */
     private static final int SHARE_MAX = 16;
 
+    /** Bounds how long a read can miss another write, an expired lease, a restore or {@code auth enable}. */
+    private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final long bytesMax;
+    private final LongSupplier nanos;
     private final MemoryShare.Reservation reservation;
-    private final Map<KeyRange, Map<RangeRequest, RangeResponse>> responses = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<KeyRange, Map<RangeRequest, Cached>> responses = new LinkedHashMap<>(16, 0.75f, true);
     private final Set<KeyRange> ranges = new HashSet<>(); // cached key ranges, without single keys
     private int count;
     private long bytes;
     private long compactRevision;
     private long writeRevision;
 
-    KvCache(long bytesMax, MemoryShare.Reservation reservation) {
+    private record Cached(RangeResponse response, long beganNanos) {}
+
+    KvCache(long bytesMax, MemoryShare.Reservation reservation, LongSupplier nanos) {
+        this.nanos = nanos;
         this.reservation = reservation;
         this.bytesMax = bytesMax;
     }
@@ -53,25 +63,31 @@ final class KvCache {
         if (request.revision() > 0 && request.revision() < compactRevision) {
             throw EtcdError.COMPACTED.exception();
         }
-        return responses.getOrDefault(request.range(), Map.of()).get(request);
+        Cached known = responses.getOrDefault(request.range(), Map.of()).get(request);
+        return known == null || now() - known.beganNanos >= LIFETIME_NANOS ? null : known.response;
+    }
+
+    long now() {
+        return nanos.getAsLong();
     }
 
     /**
      * Adds a response, unless it is older than a completed write.
      *
      * @param request the request in its serializable form
+     * @param beganNanos {@link #now} before the request was sent
      */
-    synchronized void add(RangeRequest request, RangeResponse response) {
+    synchronized void add(RangeRequest request, RangeResponse response, long beganNanos) {
         boolean stale = request.revision() <= 0 && response.header().revision() < writeRevision;
         long size = sizeOf(request, response);
         if (stale || size > bytesMax / SHARE_MAX) {
             return;
         }
         RangeRequest kept = compact(request);
-        RangeResponse before = responses
+        Cached before = responses
                 .computeIfAbsent(kept.range(), range -> new HashMap<>())
-                .put(kept, response);
-        bytes += size - (before == null ? 0 : sizeOf(kept, before));
+                .put(kept, new Cached(response, beganNanos));
+        bytes += size - (before == null ? 0 : sizeOf(kept, before.response));
         count += before == null ? 1 : 0;
         if (!request.range().isSingle()) {
             ranges.add(kept.range());
@@ -109,10 +125,10 @@ final class KvCache {
     }
 
     private void remove(KeyRange range) {
-        Map<RangeRequest, RangeResponse> removed = responses.remove(range);
+        Map<RangeRequest, Cached> removed = responses.remove(range);
         if (removed != null) {
             count -= removed.size();
-            removed.forEach((request, response) -> bytes -= sizeOf(request, response));
+            removed.forEach((request, cached) -> bytes -= sizeOf(request, cached.response));
             ranges.remove(range);
             reservation.set(bytes);
         }

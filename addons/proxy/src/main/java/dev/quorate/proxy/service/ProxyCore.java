@@ -93,7 +93,7 @@ public final class ProxyCore implements ProxyServices {
         MemoryShare caches = memory.share(MemoryBudget.Use.CACHES);
         long cacheBytes = caches.limitBytes() / (options.leasingPrefix().isEmpty() ? 1 : 2);
         // Ordered reads need the revision of a member, so nothing is cached for them.
-        KvCache cache = new KvCache(options.ordered() ? 0 : cacheBytes, caches.reservation());
+        KvCache cache = new KvCache(options.ordered() ? 0 : cacheBytes, caches.reservation(), nanos);
         measured.watchCache(cache);
         Caller anonymous = Caller.client("", "", "");
         LeaderWatch leader = new LeaderWatch(members, timer);
