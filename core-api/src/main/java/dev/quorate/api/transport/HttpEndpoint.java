@@ -24,6 +24,10 @@ public interface HttpEndpoint {
     /** Name of the attribute by which a relayed connection states whether it is encrypted, as a {@link Boolean}. */
     String SECURE_ATTRIBUTE = "dev.quorate.secure";
 
+    /** Name of the attribute that states whether the port is bound to a loopback address, as a {@link Boolean}. */
+    @API(status = API.Status.INTERNAL)
+    String LOOPBACK_ATTRIBUTE = "dev.quorate.loopback";
+
     /**
      * Name of the attribute with a {@link java.util.function.IntConsumer}, which the endpoint calls with 1 when a
      * request starts and with -1 when it ends. A connection without requests may be closed to make room for another.

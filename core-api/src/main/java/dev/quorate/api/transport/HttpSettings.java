@@ -9,9 +9,10 @@ import org.apiguardian.api.API;
  * Settings of the HTTP side of the client ports. Immutable.
  *
  * @param urls URLs to listen on for HTTP without gRPC. If there are any, the other client URLs serve only gRPC
- * @param origins origins whose pages may send requests (CORS); {@code *} stands for all
- * @param hosts host names, without ports, that requests without TLS may use; {@code *} or an empty set stands for all.
- *     Others are refused, which prevents DNS rebinding attacks
+ * @param origins other origins whose pages may send requests (CORS); {@code *} stands for all
+ * @param hosts host names, without ports, that requests without TLS may use; {@code *} stands for all. If it is empty,
+ *     requests of web pages and those to a port on loopback may use only IP addresses, {@code localhost} and advertised
+ *     hosts, which prevents DNS rebinding attacks
  * @param gateway whether to serve the v3 API as JSON
  * @param v2 whether to serve the v2 API and the discovery service
  * @param console whether to serve the console at {@code /console}. It needs the gateway
@@ -19,8 +20,8 @@ import org.apiguardian.api.API;
 @API(status = API.Status.STABLE)
 public record HttpSettings(
         List<String> urls, Set<String> origins, Set<String> hosts, boolean gateway, boolean v2, boolean console) {
-    /** Defaults of etcd. */
-    public static final HttpSettings DEFAULTS = new HttpSettings(List.of(), Set.of("*"), Set.of("*"), true, false);
+    /** The gateway, closed to other web pages. */
+    public static final HttpSettings DEFAULTS = new HttpSettings(List.of(), Set.of(), Set.of(), true, false);
 
     /** Copies the collections. */
     public HttpSettings {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clientUrls URLs to listen on, such as {@code http://127.0.0.1:2379}; port 0 lets the system choose. The same
  *     address can be listed with {@code http} and with {@code https}
+ * @param advertiseUrls URLs at which clients reach these ports
  * @param httpSettings settings of HTTP on the client ports
  * @param tls certificates for {@code https} URLs; null for none
  * @param certificateUsers whether the common name of a client certificate is a user
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 // More than seven components: one per kind of setting
 public record ListenerSettings(
         List<String> clientUrls,
+        List<String> advertiseUrls,
         HttpSettings httpSettings,
         @Nullable Tls tls,
         boolean certificateUsers,
@@ -35,9 +37,10 @@ public record ListenerSettings(
         boolean reusePort) {
     private static final int MESSAGE_ROOM_BYTES = 512 << 10;
 
-    /** Copies the list. */
+    /** Copies the lists. */
     public ListenerSettings {
         clientUrls = List.copyOf(clientUrls);
+        advertiseUrls = List.copyOf(advertiseUrls);
     }
 
     /**
@@ -61,6 +64,7 @@ public record ListenerSettings(
             KeepAlive keepAlive) {
         this(
                 clientUrls,
+                List.of(),
                 httpSettings,
                 tls,
                 certificateUsers,

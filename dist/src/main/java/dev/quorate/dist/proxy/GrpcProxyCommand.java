@@ -52,6 +52,7 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
 
     private final EndpointFlags flags;
     private final TlsFiles files;
+    private final HttpSettings http;
     private final long streamsMax;
     private final KeepAlive keepAlive;
     private final Duration syncInterval;
@@ -84,6 +85,8 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
     GrpcProxyCommand(Declarations in) {
         flags = EndpointFlags.read(in);
         files = files(in);
+        http = new HttpSettings(
+                List.of(), NetworkFlags.origins(in, Set.of()), NetworkFlags.hosts(in, Set.of()), false, false);
         streamsMax = NetworkFlags.concurrentStreams(in, ClientConfig.DEFAULTS.concurrentStreamsMax());
         keepAlive = NetworkFlags.keepAlive(in, KeepAlive.DEFAULTS);
         syncInterval = in.flag(
@@ -287,7 +290,8 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
     private ListenerSettings listener(@Nullable Tls tls) {
         return new ListenerSettings(
                 List.of((tls == null ? "http://" : "https://") + flags.listenAddress()),
-                new HttpSettings(List.of(), Set.of("*"), Set.of("*"), false, false),
+                List.of(advertiseUrl),
+                http,
                 tls,
                 false,
                 REQUEST_BYTES_MAX,

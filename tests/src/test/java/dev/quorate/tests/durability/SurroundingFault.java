@@ -174,7 +174,7 @@ enum SurroundingFault {
                     leaked.add(socket);
                     socket.connect(new InetSocketAddress(url.getHost(), url.getPort()), 60_000);
                     socket.getOutputStream()
-                            .write("GET /version HTTP/1.1\r\nHost: member\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+                            .write("GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.UTF_8));
                 }
                 all.workload().awaitMore(SNAPSHOT_REVISIONS);
                 all.workload().write(victim, "settled", 0);

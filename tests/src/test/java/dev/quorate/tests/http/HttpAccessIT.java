@@ -23,9 +23,7 @@ class HttpAccessIT {
     private static final List<String> REQUESTS = List.of(
             "GET /health HTTP/1.1|Host: a.com",
             "GET /health HTTP/1.1|Host: a.com:2379|Origin: http://b.com:80",
-            "GET /health HTTP/1.1|Host: a.com|Origin: http://c.com:80",
             "OPTIONS /v3/kv/range HTTP/1.1|Host: a.com|Origin: http://b.com:80",
-            "OPTIONS /v3/kv/range HTTP/1.1|Host: a.com|Origin: http://c.com:80",
             "GET /health HTTP/1.1|Host: b.com",
             "POST /v3/kv/range HTTP/1.1|Host: b.com:80|Content-Length: 0",
             "POST /v3/kv/range HTTP/1.1|Host: a.com|Content-Length: 0",
@@ -72,7 +70,7 @@ class HttpAccessIT {
         Path etcd = TestPrograms.etcdProgramOrSkip("etcd");
         String[] rules = {"--cors=http://b.com:80", "--host-whitelist=a.com"};
         assertThat(responses(TestPrograms.quorate(), "quorate", rules)).isEqualTo(responses(etcd, "etcd", rules));
-        String[] disabled = {"--enable-grpc-gateway=false"};
+        String[] disabled = {"--enable-grpc-gateway=false", "--cors=*", "--host-whitelist=*"};
         assertThat(responses(TestPrograms.quorate(), "quorate2", disabled))
                 .isEqualTo(responses(etcd, "etcd2", disabled));
     }

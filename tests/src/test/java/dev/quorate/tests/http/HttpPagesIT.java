@@ -47,7 +47,9 @@ class HttpPagesIT {
         Path etcd = TestPrograms.etcdProgramOrSkip("etcd");
         real = ServerProcess.start(etcd, Files.createDirectories(work.resolve("real")), List.of());
         quorate = ServerProcess.start(
-                TestPrograms.quorate(), Files.createDirectories(work.resolve("quorate")), List.of());
+                TestPrograms.quorate(),
+                Files.createDirectories(work.resolve("quorate")),
+                List.of("--cors=*", "--host-whitelist=*"));
         for (ServerProcess server : List.of(real, quorate)) {
             // The cluster version is the last entry that a new cluster commits by itself.
             HttpRequest version = request(server, "GET", "/version");

@@ -73,8 +73,9 @@ final class Calls implements AutoCloseable {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             String type = body.startsWith("{") ? "json" : "x-www-form-urlencoded";
-            String request = "%s HTTP/1.0\r\nHost: test\r\nContent-Type: application/%s\r\nContent-Length: %d\r\n\r\n%s"
-                    .formatted(line, type, body.length(), body);
+            String request =
+                    "%s HTTP/1.0\r\nHost: localhost\r\nContent-Type: application/%s\r\nContent-Length: %d\r\n\r\n%s"
+                            .formatted(line, type, body.length(), body);
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             String content =

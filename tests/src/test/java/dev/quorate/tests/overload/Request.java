@@ -83,7 +83,7 @@ record Request(Api api, ByteBuf head, ByteBuf body, End end) {
     }
 
     private static Request http(Api api, String line, byte[] body, List<String> headerLines) {
-        StringBuilder head = new StringBuilder(line + " HTTP/1.1\r\nHost: test\r\n");
+        StringBuilder head = new StringBuilder(line + " HTTP/1.1\r\nHost: localhost\r\n");
         headerLines.forEach(header -> head.append(header).append("\r\n"));
         head.append("Content-Length: ").append(body.length).append("\r\n\r\n");
         return new Request(api, shared(ascii(head.toString())), shared(body), End.COMPLETE);

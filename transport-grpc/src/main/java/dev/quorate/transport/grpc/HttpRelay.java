@@ -17,6 +17,7 @@ import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,7 @@ final class HttpRelay implements HttpSide {
     private static final Logger LOG = Logs.of(HttpRelay.class);
     private static final AttributeKey<Caller> CALLER = AttributeKey.valueOf(HttpEndpoint.CALLER_ATTRIBUTE);
     private static final AttributeKey<Boolean> SECURE = AttributeKey.valueOf(HttpEndpoint.SECURE_ATTRIBUTE);
+    private static final AttributeKey<Boolean> LOOPBACK = AttributeKey.valueOf(HttpEndpoint.LOOPBACK_ATTRIBUTE);
     private static final AttributeKey<IntConsumer> CALLS = AttributeKey.valueOf(HttpEndpoint.CALLS_ATTRIBUTE);
     private static final AttributeKey<Runnable> ABORT = AttributeKey.valueOf(HttpEndpoint.ABORT_ATTRIBUTE);
 
@@ -146,6 +148,11 @@ final class HttpRelay implements HttpSide {
                 .channel(LocalChannel.class)
                 .attr(CALLER, PortTls.callerOf(client))
                 .attr(SECURE, client.pipeline().get(SslHandler.class) != null)
+                .attr(
+                        LOOPBACK,
+                        client.parent() != null
+                                && client.parent().localAddress() instanceof InetSocketAddress port
+                                && port.getAddress().isLoopbackAddress())
                 .handler(handler);
     }
 

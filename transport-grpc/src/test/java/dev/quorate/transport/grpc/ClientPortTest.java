@@ -161,6 +161,7 @@ class ClientPortTest {
         ListenerSettings usual = new ListenerSettings(List.of("http://127.0.0.1:0"), 4096, 100, 1, 1L << 40, 1L << 40);
         ListenerSettings settings = new ListenerSettings(
                 usual.clientUrls(),
+                List.of(),
                 usual.httpSettings(),
                 null,
                 false,

@@ -3,7 +3,12 @@ package dev.quorate.transport.http;
 
 import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.transport.http.route.Page;
+import io.netty.util.NetUtil;
+import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,21 +16,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: etcd v3.7.1, {@code server/embed/serve.go} and {@code server/etcdserver/server_access_control.go}.
  *
- * @param origins accepted origins; {@code *} stands for all
- * @param hosts accepted host names of requests without TLS; {@code *} stands for all
+ * @param origins accepted origins besides the server's own; {@code *} stands for all
+ * @param hosts accepted host names of requests without TLS; {@code *} stands for all, and none for the default
+ * @param advertised the hosts of the advertised URLs, in lower case
  */
-record AccessRules(Set<String> origins, Set<String> hosts) {
-    /** Rules of the metrics ports: all host names, and no pages of other origins. */
-    static final AccessRules OF_METRICS_PORT = new AccessRules(Set.of(), Set.of("*"));
+record AccessRules(Set<String> origins, Set<String> hosts, Set<String> advertised) {
+    /** No flag applies to the metrics ports. */
+    static final AccessRules OF_METRICS_PORT = new AccessRules(Set.of(), Set.of(), Set.of());
 
+    private static final int FORBIDDEN = 403;
     private static final int MISDIRECTED_REQUEST = 421;
 
-    static AccessRules of(HttpSettings settings) {
-        return new AccessRules(allIfEmpty(settings.origins()), allIfEmpty(settings.hosts()));
-    }
-
-    private static Set<String> allIfEmpty(Set<String> values) {
-        return values.isEmpty() ? Set.of("*") : values;
+    static AccessRules of(HttpSettings settings, List<String> advertiseUrls) {
+        return new AccessRules(
+                settings.origins(),
+                settings.hosts(),
+                advertiseUrls.stream()
+                        .map(url -> nameOf(url.replaceFirst(".*://", "")).toLowerCase(Locale.ROOT))
+                        .collect(Collectors.toSet()));
     }
 
     /**
@@ -39,21 +47,56 @@ record AccessRules(Set<String> origins, Set<String> hosts) {
         if (origins.contains("*")) {
             return "*";
         }
-        return origin != null && origins.contains(origin) ? origin : null;
+        return origin != null && (origins.contains(origin) || origins.contains(withPort(origin))) ? origin : null;
+    }
+
+    /** Browsers omit the default port, but {@code --cors} requires one. */
+    private static String withPort(String origin) {
+        return origin.matches(".*:\\d+") ? origin : origin + (origin.startsWith("https:") ? ":443" : ":80");
     }
 
     /**
-     * Checks the host of a request without TLS.
+     * Checks the host and the origin of a request.
      *
      * @param host value of the Host header
+     * @param loopback whether the port is a client port on loopback. Other ports are also called by service names
      * @return the response that refuses the request; null if it is accepted
      */
     @Nullable
-    Page refusal(String host) {
+    Page refusal(String host, Function<String, @Nullable String> headers, boolean secure, boolean loopback) {
         String name = nameOf(host);
-        if (hosts.contains("*") || hosts.contains(name)) {
-            return null;
+        String origin = headers.apply("Origin");
+        if (!secure && !hosts.isEmpty() && !hosts.contains("*") && !hosts.contains(name)) {
+            return notListed(name);
+        } else if ("same-origin".equals(headers.apply("Sec-Fetch-Site"))) {
+            return null; // browsers send it only to localhost or over TLS, so never after a DNS rebinding
+        } else if (!secure && hosts.isEmpty() && (loopback || origin != null) && !isOwn(name)) {
+            return Page.error(
+                    MISDIRECTED_REQUEST,
+                    "the host " + name + " is not an IP address, localhost or an"
+                            + " advertised host, so this may be a DNS rebinding attack. To allow it on the client ports, set"
+                            + " --host-whitelist to all names and addresses that clients use, such as"
+                            + " --host-whitelist=" + name + ",localhost,127.0.0.1");
         }
+        boolean own = ("https://" + host).equalsIgnoreCase(origin)
+                || (!secure && ("http://" + host).equalsIgnoreCase(origin));
+        return origin == null || own || allowedOrigin(origin) != null
+                ? null
+                : Page.error(
+                        FORBIDDEN,
+                        "the request comes from another web page. To let that page call the client"
+                                + " ports, set --cors=" + (origin.startsWith("http") ? withPort(origin) : "'*'"));
+    }
+
+    private boolean isOwn(String name) {
+        return name.isEmpty()
+                || name.equalsIgnoreCase("localhost")
+                || advertised.contains(name.toLowerCase(Locale.ROOT))
+                || NetUtil.isValidIpV4Address(name)
+                || NetUtil.isValidIpV6Address(name);
+    }
+
+    private static Page notListed(String name) {
         return Page.error(MISDIRECTED_REQUEST, """
 
             etcd received your request, but the Host header was unrecognized.

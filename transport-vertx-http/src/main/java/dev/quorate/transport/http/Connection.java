@@ -12,15 +12,16 @@ import java.util.function.IntConsumer;
  *
  * @param caller the client, without a token
  * @param secure whether the connection is encrypted
+ * @param loopback whether it is to a client port that is bound to a loopback address
  * @param memory counts its requests
  * @param calls called with 1 when a request starts, and with -1 when it ends
  */
-record Connection(Caller caller, boolean secure, MemoryBudget memory, IntConsumer calls) {
+record Connection(Caller caller, boolean secure, boolean loopback, MemoryBudget memory, IntConsumer calls) {
     private static final MemoryBudget UNLIMITED = new MemoryBudget(Long.MAX_VALUE / 2);
 
     /** Creates a connection of a port that has limits of its own. */
     Connection(Caller caller, boolean secure) {
-        this(caller, secure, UNLIMITED, change -> {});
+        this(caller, secure, false, UNLIMITED, change -> {});
     }
 
     /** Returns an empty reservation for a part of a request. */

@@ -111,7 +111,8 @@ final class HttpExchange {
 
     private static @Nullable Page refusal(Settings settings, HttpServerRequest request, Connection connection) {
         String host = request.authority() == null ? "" : request.authority().toString();
-        return connection.secure() ? null : settings.rules().refusal(host);
+        boolean secure = connection.secure() || request.isSSL();
+        return settings.rules().refusal(host, request::getHeader, secure, connection.loopback());
     }
 
     private void serve() {

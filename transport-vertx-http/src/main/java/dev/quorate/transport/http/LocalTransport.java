@@ -31,6 +31,7 @@ import java.util.function.IntConsumer;
 final class LocalTransport implements io.vertx.core.transport.Transport, Transport {
     private static final AttributeKey<Caller> CALLER = AttributeKey.valueOf(HttpEndpoint.CALLER_ATTRIBUTE);
     private static final AttributeKey<Boolean> SECURE = AttributeKey.valueOf(HttpEndpoint.SECURE_ATTRIBUTE);
+    private static final AttributeKey<Boolean> LOOPBACK = AttributeKey.valueOf(HttpEndpoint.LOOPBACK_ATTRIBUTE);
     private static final AttributeKey<Runnable> ABORT = AttributeKey.valueOf(HttpEndpoint.ABORT_ATTRIBUTE);
     private static final AttributeKey<IntConsumer> CALLS = AttributeKey.valueOf(HttpEndpoint.CALLS_ATTRIBUTE);
 
@@ -40,7 +41,7 @@ final class LocalTransport implements io.vertx.core.transport.Transport, Transpo
 
     LocalTransport(MemoryBudget memory) {
         this.memory = memory;
-        this.unknown = new Connection(Caller.client("", "", ""), false, memory, change -> {});
+        this.unknown = new Connection(Caller.client("", "", ""), false, false, memory, change -> {});
     }
 
     /** Returns the open connection with a remote address. */
@@ -71,6 +72,7 @@ final class LocalTransport implements io.vertx.core.transport.Transport, Transpo
                         new Connection(
                                 caller,
                                 Boolean.TRUE.equals(client.attr(SECURE).get()),
+                                Boolean.TRUE.equals(client.attr(LOOPBACK).get()),
                                 memory,
                                 calls == null ? change -> {} : calls));
                 accepted.closeFuture().addListener(closed -> connections.remove(address));

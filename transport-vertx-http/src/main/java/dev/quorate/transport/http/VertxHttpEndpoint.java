@@ -82,26 +82,33 @@ public final class VertxHttpEndpoint implements HttpEndpoint {
         } else if (!(services instanceof ProxyServices)) { // a proxy has no such flag
             sets.add(V2Routes.disabled(settings.monitoring().clients()));
         }
-        start(localAddress, AccessRules.of(http), http.gateway(), services.memory(), running -> {
-            Executor pool = task -> running.executeBlocking(Executors.callable(task), false)
-                    .onFailure(failure -> LOG.warn("a task of the HTTP endpoint failed", failure));
-            sets.add(
-                    services instanceof ProxyServices proxy
-                            ? new ProxyRoutes(proxy, shown, shown::text)
-                            : new StatusRoutes(
-                                    services, shown, new StatusRoutes.Reports(shown::text, reportPool(running))));
-            if (http.console()) {
-                sets.add(http.gateway() ? new ConsoleRoutes(pool) : ConsoleRoutes.withoutGateway());
-                sets.add(StatusRoutes.ofConsole(services));
-            }
-            if (http.gateway()) {
-                Executor loop = task -> running.runOnContext(now -> task.run()); // there is only one event loop
-                sets.add(new GatewayRoutes(services, settings, shown, loop, pool));
-            } else {
-                sets.add(GatewayRoutes.disabled(settings.monitoring().clients()));
-            }
-            return new Router(sets);
-        });
+        start(
+                localAddress,
+                AccessRules.of(http, settings.advertiseUrls()),
+                http.gateway(),
+                services.memory(),
+                running -> {
+                    Executor pool = task -> running.executeBlocking(Executors.callable(task), false)
+                            .onFailure(failure -> LOG.warn("a task of the HTTP endpoint failed", failure));
+                    sets.add(
+                            services instanceof ProxyServices proxy
+                                    ? new ProxyRoutes(proxy, shown, shown::text)
+                                    : new StatusRoutes(
+                                            services,
+                                            shown,
+                                            new StatusRoutes.Reports(shown::text, reportPool(running))));
+                    if (http.console()) {
+                        sets.add(http.gateway() ? new ConsoleRoutes(pool) : ConsoleRoutes.withoutGateway());
+                        sets.add(StatusRoutes.ofConsole(services));
+                    }
+                    if (http.gateway()) {
+                        Executor loop = task -> running.runOnContext(now -> task.run()); // there is only one event loop
+                        sets.add(new GatewayRoutes(services, settings, shown, loop, pool));
+                    } else {
+                        sets.add(GatewayRoutes.disabled(settings.monitoring().clients()));
+                    }
+                    return new Router(sets);
+                });
     }
 
     /** Metrics and problems have threads of their own, so that they neither delay nor wait for other requests. */

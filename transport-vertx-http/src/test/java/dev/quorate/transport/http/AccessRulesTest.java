@@ -8,11 +8,68 @@ import dev.quorate.transport.http.route.Page;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AccessRulesTest {
     private static AccessRules rules(Set<String> origins, Set<String> hosts) {
-        return AccessRules.of(new HttpSettings(List.of(), origins, hosts, true, false));
+        return AccessRules.of(
+                new HttpSettings(List.of(), origins, hosts, true, false), List.of("http://M1.example:2379"));
+    }
+
+    private static @Nullable Page plain(AccessRules rules, String host) {
+        return rules.refusal(host, _ -> null, false, false);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+        loopback, 127.0.0.1:2379,    ,                          ,            200,
+        loopback, [::1],             ,                          ,            200,
+        loopback, LOCALHOST:2379,    http://localhost:2379,     ,            200,
+        loopback, m1.example:2379,   http://m1.example:2379,    ,            200,
+        loopback, 127.0.0.1:2379,    https://page.example,      cross-site,  403, --cors=https://page.example:443
+        loopback, localhost:2379,    http://localhost:3000,     same-site,   403, --cors=http://localhost:3000
+        loopback, localhost:2379,    null,                      ,            403, --cors=
+        loopback, page.example:2379, ,                          ,            421, --host-whitelist=page.example
+        loopback, page.example:2379, http://page.example:2379,  ,            421, --host-whitelist=page.example
+        loopback, proxy.example,     https://proxy.example,     same-origin, 200,
+        loopback, 127.0.0.1:2379,    https://proxy.example,     same-origin, 200,
+        plain,    service:2379,      ,                          ,            200,
+        plain,    10.0.0.1:2379,     http://10.0.0.1:2379,      ,            200,
+        plain,    page.example:2379, http://page.example:2379,  ,            421, --host-whitelist=page.example
+        tls,      name.example:2379, https://name.example:2379, ,            200,
+        tls,      name.example,      http://name.example,       ,            403, --cors=http://name.example:80
+        tls,      name.example:2379, https://page.example,      ,            403, --cors=https://page.example:443
+        """)
+    void admitsNoForeignPageByDefault(
+            String port,
+            String host,
+            @Nullable String origin,
+            @Nullable String site,
+            int status,
+            @Nullable String flag) {
+        Function<String, @Nullable String> headers = name -> name.equals("Origin") ? origin : site;
+        Page refusal = rules(Set.of(), Set.of()).refusal(host, headers, port.equals("tls"), port.equals("loopback"));
+
+        assertThat(refusal == null ? 200 : refusal.status()).isEqualTo(status);
+        if (refusal != null) {
+            String text = refusal.body().toUtf8().strip();
+            assertThat(text).contains(flag);
+            Set<String> values = Set.of(
+                    text.substring(text.lastIndexOf('=') + 1).replace("'", "").split(","));
+            AccessRules remedied = status == 403 ? rules(values, Set.of()) : rules(Set.of(), values);
+            assertThat(remedied.refusal(host, headers, port.equals("tls"), port.equals("loopback")))
+                    .isNull();
+        }
+    }
+
+    @Test
+    void aListOfHostsAlsoBindsTheOwnPage() {
+        Page refusal = rules(Set.of(), Set.of("a.com")).refusal("b.com", _ -> "same-origin", false, true);
+        assertThat(refusal).isNotNull();
     }
 
     @Test
@@ -21,7 +78,7 @@ class AccessRulesTest {
         assertThat(rules.allowedOrigin("http://a.com:80")).isEqualTo("http://a.com:80");
         assertThat(rules.allowedOrigin("http://b.com:80")).isNull();
         assertThat(rules.allowedOrigin(null)).isNull();
-        assertThat(rules(Set.of(), Set.of()).allowedOrigin(null)).isEqualTo("*");
+        assertThat(rules(Set.of(), Set.of()).allowedOrigin("http://a.com:80")).isNull();
         assertThat(rules(Set.of("*", "http://a.com:80"), Set.of()).allowedOrigin("http://b.com:80"))
                 .isEqualTo("*");
     }
@@ -30,14 +87,14 @@ class AccessRulesTest {
     void refusesOtherHostNames() {
         AccessRules rules = rules(Set.of(), Set.of("a.com", "::1"));
         for (String host : List.of("a.com", "a.com:2379", "[::1]:2379")) {
-            assertThat(rules.refusal(host)).as(host).isNull();
+            assertThat(plain(rules, host)).as(host).isNull();
         }
         for (String host : List.of("", "b.com", "b.com:2379", "[::1]", "a.com:1:2")) {
-            Page refusal = Objects.requireNonNull(rules.refusal(host), host);
+            Page refusal = Objects.requireNonNull(plain(rules, host), host);
             assertThat(refusal.status()).isEqualTo(421);
         }
-        assertThat(Objects.requireNonNull(rules.refusal("b.com:1")).body().toUtf8())
+        assertThat(Objects.requireNonNull(plain(rules, "b.com:1")).body().toUtf8())
                 .contains("etcd --host-whitelist \"b.com\"\n");
-        assertThat(rules(Set.of(), Set.of()).refusal("b.com")).isNull();
+        assertThat(plain(rules(Set.of(), Set.of("*")), "b.com")).isNull();
     }
 }

@@ -103,7 +103,7 @@ abstract class HttpExchangeContract {
                         });
         endpoint.start(
                 ADDRESS,
-                AccessRules.of(HttpSettings.DEFAULTS),
+                AccessRules.of(HttpSettings.DEFAULTS, List.of()),
                 true,
                 memory,
                 vertx -> new Router(List.of(() -> routes)));

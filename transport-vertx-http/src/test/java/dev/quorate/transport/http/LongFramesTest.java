@@ -57,7 +57,7 @@ class LongFramesTest {
         };
         endpoint.start(
                 ADDRESS,
-                AccessRules.of(HttpSettings.DEFAULTS),
+                AccessRules.of(HttpSettings.DEFAULTS, List.of()),
                 true,
                 MemoryBudget.ofJvm(),
                 vertx -> new Router(List.of(() -> Map.of("/v3/", handler))));

@@ -109,7 +109,7 @@ class RelayedConnectionTest {
                         });
         endpoint.start(
                 ADDRESS,
-                AccessRules.of(HttpSettings.DEFAULTS),
+                AccessRules.of(HttpSettings.DEFAULTS, List.of()),
                 true,
                 memory,
                 vertx -> new Router(List.of(() -> routes)));

@@ -36,12 +36,6 @@ class VertxHttpEndpointTest {
     private static final Pattern DATE = Pattern.compile("Date: \\w{3}, \\d\\d \\w{3} \\d{4} \\d\\d:\\d\\d:\\d\\d GMT");
     private static final ListenerSettings SETTINGS = new ListenerSettings(List.of(), 1 << 20, 0, 0, 0, 0);
     private static final String ADDRESS = "endpoint-under-test";
-    private static final String CORS = String.join(
-            "\r\n",
-            "Access-Control-Allow-Headers: accept, content-type, authorization",
-            "Access-Control-Allow-Methods: POST, GET, OPTIONS, PUT, DELETE",
-            "Access-Control-Allow-Origin: *",
-            "");
 
     private final FakeServices member = new FakeServices();
     private final VertxHttpEndpoint endpoint = new VertxHttpEndpoint();
@@ -89,7 +83,7 @@ class VertxHttpEndpointTest {
     @Test
     void sendsTheHeadersOfEtcd() {
         assertThat(exchange("GET /version HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"))
-                .startsWith("HTTP/1.1 200 OK\r\n" + CORS + "Content-Type: application/json\r\nDate: D\r\n")
+                .startsWith("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nDate: D\r\n")
                 .contains("\r\nContent-Length: 62\r\n")
                 .endsWith("\r\n\r\n{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
     }
@@ -115,7 +109,7 @@ class VertxHttpEndpointTest {
     @Test
     void sendsNoBodyForHead() {
         assertThat(exchange("HEAD /health HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"))
-                .startsWith("HTTP/1.1 405 Method Not Allowed\r\n" + CORS + "Allow: GET\r\n")
+                .startsWith("HTTP/1.1 405 Method Not Allowed\r\nAllow: GET\r\n")
                 .contains("\r\nContent-Length: 19\r\n")
                 .endsWith("\r\n\r\n");
     }

@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apiguardian.api.API;
 
 /** Declares the settings of ports and connections. */
@@ -49,12 +50,8 @@ public final class NetworkFlags {
                                 "listen-client-http-urls",
                                 "Separate URLs to listen on for HTTP requests. If this is set, `--listen-client-urls` serves only gRPC."),
                         now.urls()),
-                in.flag("cors", "Origins that may send cross-origin (CORS) requests; `*` allows all.")
-                        .set(Setting.Type.ORIGINS, now.origins()),
-                in.flag(
-                                "host-whitelist",
-                                "Host names to accept in the `Host` header of HTTP requests without TLS; `*` allows all.")
-                        .set(Setting.Type.STRING, now.hosts()),
+                origins(in, now.origins()),
+                hosts(in, now.hosts()),
                 in.flag("enable-grpc-gateway", "Serve the v3 API as JSON over HTTP.")
                         .bool(now.gateway()),
                 in.flag("enable-v2", "Serve etcd's v2 API. v2 and v3 clients share the same keys.")
@@ -64,6 +61,22 @@ public final class NetworkFlags {
                                 "Serve the web console at `/console`. Requires `--enable-grpc-gateway`. Off by default if the server is started as `compat/etcd`, and in an embedded member.")
                         .own()
                         .bool(now.console()));
+    }
+
+    /** Declares the accepted web pages, for the member and the gRPC proxy. */
+    public static Set<String> origins(Declarations in, Set<String> now) {
+        return in.flag(
+                        "cors",
+                        "Origins of other web pages that may send requests (CORS), such as `https://app.example.com:443`; `*` allows all.")
+                .set(Setting.Type.ORIGINS, now);
+    }
+
+    /** Declares the accepted host names, for the member and the gRPC proxy. */
+    public static Set<String> hosts(Declarations in, Set<String> now) {
+        return in.flag(
+                        "host-whitelist",
+                        "Host names to accept in the `Host` header of HTTP requests without TLS; `*` allows all. By default, requests from web pages and requests to a port on loopback must name an IP address, `localhost` or an advertised host.")
+                .set(Setting.Type.STRING, now);
     }
 
     /** Declares the limit of streams, for the member and the gRPC proxy. */

@@ -73,7 +73,7 @@ final class Values {
     }
 
     static void checkOrigins(String text) {
-        if (!text.equals("*")) {
+        if (!text.equals("*") && !text.isEmpty()) {
             MemberUrl.list(List.of(text.split(",", -1)));
         }
     }

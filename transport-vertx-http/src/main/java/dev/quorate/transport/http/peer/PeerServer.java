@@ -94,6 +94,8 @@ final class PeerServer {
         String path = request.path();
         if (context.filter().isClosed() || path == null) {
             request.connection().close();
+        } else if (request.headers().contains("Origin")) {
+            PeerResponses.text(request.response(), PeerResponses.FORBIDDEN, "no web page may call a peer port");
         } else if (path.equals("/raft")) {
             serveMessage(request);
         } else if (path.startsWith("/raft/stream/")) {

@@ -131,6 +131,7 @@ class GatewayRoutesTest {
                 member.services(),
                 new ListenerSettings(
                         List.of(),
+                        List.of(),
                         HttpSettings.DEFAULTS,
                         null,
                         false,
