@@ -60,9 +60,7 @@ public record ProcessFlags(
                 "v2 proxy is deprecated, and --discovery-fallback can't be configured as \"proxy\"");
         ProcessFlags logging = logging(in, tracing(in));
         in.group("Process");
-        in.flag(
-                        "config-file",
-                        "YAML configuration file. If this is set, all other flags and their environment variables are ignored.")
+        in.flag("config-file", "YAML configuration file. It excludes all other flags and their environment variables.")
                 .withoutKey()
                 .text("");
         in.flag("version", "Print the version and exit.").withoutKey().bool(false);

@@ -1,11 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.settings;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.api.platform.OwnDefault;
 import dev.quorate.api.testing.GeneratedPage;
 import dev.quorate.server.config.text.FeatureGate;
 import dev.quorate.server.config.text.Setting;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -53,5 +60,15 @@ class ConfigurationPageTest {
             case URLS -> "URLs";
             case STRING, ORIGINS, GATES, CHOICE, CHOICES -> "text";
         };
+    }
+
+    @Test
+    void theCompatibilityPageHasARowForEachOwnDefault() throws IOException {
+        List<String> rows = Pattern.compile("<!-- (\\w+) -->")
+                .matcher(Files.readString(Path.of("../docs/operators/etcd-compatibility.md")))
+                .results()
+                .map(row -> row.group(1))
+                .toList();
+        assertThat(rows).map(OwnDefault::valueOf).containsExactly(OwnDefault.values());
     }
 }

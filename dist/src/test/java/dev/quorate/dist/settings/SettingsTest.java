@@ -16,6 +16,7 @@ import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.text.Declarations;
 import dev.quorate.server.config.text.FeatureGate;
 import dev.quorate.server.config.text.Setting;
+import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.Charset;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +59,7 @@ class SettingsTest {
                     case "auto-compaction-retention" ->
                         defaults.withService(all -> all.withCompaction(all.compaction()
                                 .withAutoRetention(all.compaction().autoRetention())));
+                    case "cors", "host-whitelist" -> settings.member().config(); // etcd's default admits every web page
                     default -> defaults;
                 };
                 assertThat(settings.member().config()).isEqualTo(expected);
@@ -162,23 +165,26 @@ class SettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"QUORATE_DATABASE_URL", "ETCD_DATABASE_URL", "database-url"})
-    void createsNoRaftStoreIfAFileOverridesTheDatabaseUrl(String name, @TempDir Path folder) throws IOException {
+    void rejectsADatabaseUrlBesideAFileUnderBothNames(String name, @TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("c.yaml"), "data-dir: " + folder);
         Map<String, String> line = new HashMap<>(Map.of("config-file", file.toString()));
         Map<String, String> environment = new HashMap<>();
         (name.contains("-") ? line : environment).put(name, "postgres://app:secret@db/app");
-        Path wal = Files.createDirectories(folder.resolve("member/wal")); // such as a new mount
-
-        assertThatThrownBy(of(line, environment)::member)
+        Runnable check = () -> assertThatThrownBy(of(line, environment)::member)
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContainingAll(name, "new Raft store")
+                .hasMessageContainingAll(name, "(key database-url)")
                 .hasMessageNotContaining("secret");
+        check.run();
+        asEtcd(check);
+    }
 
-        Files.createFile(wal.resolve("0000000000000000-0000000000000000.wal"));
-        assertWarns(of(line, environment), name, "configuration file", "the log is in Raft");
-
-        Files.writeString(file, "database-url: postgres://app@db/app");
-        assertWarns(of(line, environment), name, "configuration file", "the log is in PostgreSQL");
+    private static void asEtcd(Runnable test) {
+        System.setProperty("quorate.program", "etcd");
+        try {
+            test.run();
+        } finally {
+            System.clearProperty("quorate.program");
+        }
     }
 
     @ParameterizedTest
@@ -201,18 +207,77 @@ class SettingsTest {
     }
 
     @Test
-    void warnsIfAFileOverridesANamedEngine(@TempDir Path folder) throws IOException {
-        Path file = folder.resolve("c.yaml");
-        Map<String, String> line = Map.of("config-file", file.toString(), "storage", "h2");
-        Map<String, String> environment = Map.of("QUORATE_STORAGE", "h2");
-        String ignored = " is ignored because there is a configuration file; set storage in that file";
-        for (String content : List.of("name: a", "storage: bbolt")) {
-            Files.writeString(file, content);
-            assertThat(of(line, environment).warnings())
-                    .containsExactly("--storage" + ignored, "QUORATE_STORAGE" + ignored);
+    void rejectsSettingsBesideAFileUnlessItHasTheirValues(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("c.yaml"), "data-dir: " + folder);
+        Files.createDirectory(folder.resolve("member"));
+        Map<String, String> line = Map.of("config-file", file.toString(), "name", "a");
+        Map<String, String> environment = Map.of(
+                "ETCD_MAX_TXN_OPS", "5",
+                "ETCD_DATA_DIR", "",
+                "ETCD_PORT", "tcp://10.0.0.1:2379",
+                "ETCD_VERSION", "3.7.5",
+                "QUORATE_DEFAULT_AUTO_COMPACTION_RETENTION", "1h");
+        assertThatThrownBy(of(line, environment)::member)
+                .hasMessageContainingAll(
+                        ": --name (key name), ETCD_MAX_TXN_OPS (key max-txn-ops).", "data is in " + folder);
+        asEtcd(() -> {
+            Settings settings = of(line, environment);
+            assertThat(settings.member().config().name()).isEqualTo("default");
+            assertThat(settings.warnings()).hasSize(2).allMatch(text -> text.contains("is ignored"));
+        });
+
+        Files.writeString(file, "name: a\nmax-txn-ops: 5");
+        assertThat(of(line, environment).member().config().name()).isEqualTo("a");
+    }
+
+    @Test
+    void rejectsTheDataDirOfTheUnitBesideAFileOnlyIfItHasAnUnusedMember(@TempDir Path unit) throws IOException {
+        Path file = Files.writeString(unit.resolve("c.yaml"), "data-dir: " + unit.resolve("other"));
+        Map<String, String> line = Map.of("config-file", file.toString());
+        Map<String, String> environment = Map.of("ETCD_DATA_DIR", unit.toString());
+        ThrowingCallable start = () -> new Settings(flags, line, environment, unit.toString()).member();
+        assertThatCode(start).doesNotThrowAnyException();
+        assertThatThrownBy(of(line, environment)::member).hasMessageContaining("ETCD_DATA_DIR");
+
+        Files.createDirectory(unit.resolve("member"));
+        assertThatThrownBy(start).hasMessageContaining("ETCD_DATA_DIR (key data-dir)");
+        Files.writeString(file, "data-dir: " + unit + "/");
+        assertThatCode(start).doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        client-cert-auth: true                      | use client-transport-security.client-cert-auth
+        peer-trusted-ca-file: a                     | use peer-transport-security.trusted-ca-file
+        allowed-cn: [a]                             | use client-transport-security.allowed-cn
+        client-crl-file: a                          | the keys are
+        client-security: {client-cert-auth: true}   | use client-transport-security.client-cert-auth
+        """)
+    void rejectsASecurityKeyOutsideItsSection(String text, String advice, @TempDir Path folder) {
+        assertThatThrownBy(() -> ofFile(folder, text))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessageContaining(advice);
+    }
+
+    /** The name is a path here, so that the default directory lies in the temporary one. */
+    @Test
+    void startsNoNewLoneMemberBesideAStoppedOne(@TempDir Path folder) {
+        String name = folder.resolve("new").toString();
+        ThrowingCallable start = () -> of(Map.of("name", name), Map.of()).member();
+        try (EmbeddedMember _ =
+                EmbeddedMember.on(folder.resolve("old.etcd")).storage("h2").start()) {
+            assertThatCode(start).doesNotThrowAnyException();
         }
-        Files.writeString(file, "storage: h2");
-        assertThat(of(line, environment).warnings()).isEmpty();
+        assertThatThrownBy(start)
+                .hasMessageContainingAll("--data-dir=" + folder.resolve("old.etcd"), "--data-dir=" + name);
+
+        asEtcd(() -> assertThatCode(start).doesNotThrowAnyException());
+        for (Map<String, String> other : List.of(
+                Map.of("ETCD_DATA_DIR", name + ".etcd"),
+                Map.of("ETCD_STORAGE", "memory"),
+                Map.of("ETCD_INITIAL_CLUSTER", name + "=http://localhost:2380,b=http://localhost:2480"))) {
+            assertThatCode(of(Map.of("name", name), other)::member).doesNotThrowAnyException();
+        }
     }
 
     @Test

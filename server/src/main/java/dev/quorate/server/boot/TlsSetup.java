@@ -72,10 +72,40 @@ final class TlsSetup {
         Tls tls = settings == null
                 ? null
                 : load(settings.withRules(settings.rules().withClientAddress(false)), "client");
+        TlsSettings given = config.clients().tls().settings();
+        if (given.rules().clientsRequired()) {
+            requireVerification(given, "--client-cert-auth", "", urls);
+        } else if (!given.files().trustedCaFile().isEmpty()
+                && config.clients().metricsUrls().stream().noneMatch(TlsSetup::isSecure)) {
+            requireVerification(given, "--trusted-ca-file", "", urls);
+        }
         if (tls != null && urls.stream().anyMatch(TlsSetup::isSecure)) {
             uses.put("client", List.of(tls.server()));
         }
         return tls;
+    }
+
+    /**
+     * Rejects a demand for client certificates that would not keep anyone out. An {@code http} URL beside an
+     * {@code https} URL is a deliberate choice.
+     *
+     * @param side the prefix of the flags
+     */
+    private static void requireVerification(TlsSettings given, String flag, String side, List<String> urls) {
+        String problem = "";
+        if (urls.stream().noneMatch(TlsSetup::isSecure)) {
+            problem = "no URL in --listen-" + (side.isEmpty() ? "client-" : side) + "urls has TLS: use https there"
+                    + " and in the advertised URLs";
+        } else if (given.files().isEmpty()) {
+            problem = "--" + side + "auto-tls verifies none: set --" + side + "cert-file, --" + side + "key-file and --"
+                    + side + "trusted-ca-file";
+        } else if (given.files().trustedCaFile().isEmpty()) {
+            problem = "those of every public CA would be accepted: set --" + side + "trusted-ca-file";
+        }
+        if (!urls.isEmpty() && !problem.isEmpty()) {
+            throw new BootException(flag + " requires client certificates, but " + problem
+                    + ". To accept connections without a certificate, remove " + flag);
+        }
     }
 
     /** Rejects cipher suites that etcd's HTTP/2 library rejects at start-up. */
@@ -111,14 +141,19 @@ final class TlsSetup {
     PeerTls forPeers() {
         TlsSettings settings =
                 prepare(config.peers().tls(), "peer", config.peers().listenUrls());
-        if (settings == null) {
-            for (String url : config.peers().listenUrls()) {
-                if (isSecure(url)) {
-                    throw new BootException("cannot listen on TLS for "
-                            + MemberUrl.parse(url).address().replace("localhost", "127.0.0.1")
-                            + ": KeyFile and CertFile are not presented");
-                }
+        for (String url : config.peers().listenUrls()) {
+            if (isSecure(url) && settings == null) {
+                throw new BootException("cannot listen on TLS for "
+                        + MemberUrl.parse(url).address().replace("localhost", "127.0.0.1")
+                        + ": KeyFile and CertFile are not presented");
             }
+        }
+        TlsSettings given = config.peers().tls().settings();
+        if (given.rules().clientsRequired()) {
+            requireVerification(
+                    given, "--peer-client-cert-auth", "peer-", config.peers().listenUrls());
+        }
+        if (settings == null) {
             return null;
         }
         Tls tls = load(settings.withRules(settings.rules().withServerName(serverName(settings))), "peer");
@@ -180,9 +215,6 @@ final class TlsSetup {
         if (settings.files().isEmpty()) {
             if (!tls.auto()) {
                 return null;
-            }
-            if (settings.rules().clientsRequired()) {
-                LOG.warn("{} auto TLS does not verify client certificates; ignoring client cert auth", side);
             }
             return settings.withSelfSigned(selfSigned(side, urls, tls.selfSignedYears()));
         }

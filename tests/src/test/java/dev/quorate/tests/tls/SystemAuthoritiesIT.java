@@ -26,7 +26,7 @@ class SystemAuthoritiesIT {
 
     /** The server verifies the certificate of the client with its variables, too. */
     @Test
-    void areTrustedByServerAndCommandLine() throws IOException, InterruptedException {
+    void areTrustedByTheCommandLine() throws IOException, InterruptedException {
         TestAuthority authority = TestAuthority.create(work, "authority");
         String authorityFile = authority.write("ca.crt").toString();
         TestCertificate files =
@@ -39,8 +39,7 @@ class SystemAuthoritiesIT {
         int port = Ports.next();
         try (ServerProcess server = ServerCommand.quorate(work)
                 .clients("https://127.0.0.1:" + port, port)
-                .flags("--cert-file=" + files.cert(), "--key-file=" + files.key(), "--client-cert-auth")
-                .process(builder -> builder.environment().put("SSL_CERT_FILE", authorityFile))
+                .flags("--cert-file=" + files.cert(), "--key-file=" + files.key())
                 .start()) {
             assertThat(put(server, files, authorityFile, "", "30s")).isEqualTo(new Program(0, "OK\n", ""));
             assertThat(put(server, files, missing, missing + ":" + folder, "30s"))

@@ -99,7 +99,8 @@ public final class FileSettings {
             if (setting != null) {
                 values.put(setting.name(), checked(setting, ConfigFile.textOf(setting, value, place(setting.key()))));
             } else if (SECURITY_SECTIONS.contains(
-                    section.toLowerCase(Locale.ROOT).replace(".", ""))) {
+                            section.toLowerCase(Locale.ROOT).replace(".", ""))
+                    || isSecuritySetting(String.valueOf(name))) {
                 unknownSecurityKeys.put(key, value);
             } else if (value instanceof Map<?, ?> nested) {
                 addTree(key + ".", nested);
@@ -109,6 +110,14 @@ public final class FileSettings {
                 warnings.add(unknown(key) + " is ignored" + declared.adviceFor(key));
             }
         });
+    }
+
+    /** Returns whether a name is that of a TLS flag, or of a key that belongs into a security section. */
+    private boolean isSecuritySetting(String name) {
+        return byKey.containsKey("client-transport-security." + name)
+                || declared.all().stream()
+                        .anyMatch(one ->
+                                one.group().startsWith("TLS") && one.name().equalsIgnoreCase(name));
     }
 
     /** Warns of an unknown key of a security section if it asks for nothing, or its successor is in use. */

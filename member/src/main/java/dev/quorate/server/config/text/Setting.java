@@ -285,7 +285,8 @@ public final class Setting {
         return given != null;
     }
 
-    boolean isOwn() {
+    /** Returns whether etcd has no such setting. */
+    public boolean isOwn() {
         return own;
     }
 
