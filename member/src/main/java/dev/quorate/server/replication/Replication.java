@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.replication;
 
+import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.server.digest.Quarantine;
 import dev.quorate.server.runtime.RetriedWork;
+import java.util.Optional;
 import org.apiguardian.api.API;
 
 /**
@@ -30,6 +32,20 @@ public record Replication(
         Connections connections,
         Quarantine quarantine,
         Roster roster) {
+    /**
+     * Returns why no member may be added now. A new member would not know of a difference, so as the leader it could
+     * overwrite the last good copy.
+     */
+    public Optional<String> disagreement() {
+        return quarantine.problems().stream()
+                .filter(one -> ProblemCode.HASHES_DIFFER.is(one)
+                        && connections.isConnected(Long.parseUnsignedLong(one.subject(), 16)))
+                .findFirst()
+                .map(one -> "the data of the running member " + one.subject() + " differs, and a new member could"
+                        + " overwrite the good copy: choose a side, and stop the members of the other side first"
+                        + " (docs/operators/troubleshooting.md#members-disagree)");
+    }
+
     /** Returns the term in which this member leads, or {@link RetriedWork#NOT_LEADING}. */
     public long leadingTerm() {
         ConsensusStatus status = consensus.status();

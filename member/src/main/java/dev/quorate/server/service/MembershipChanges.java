@@ -4,6 +4,7 @@ package dev.quorate.server.service;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.Member;
 import dev.quorate.log.Logs;
 import dev.quorate.membership.Membership;
@@ -21,6 +22,7 @@ import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.AsyncDelays;
 import dev.quorate.server.runtime.MemberSettings;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -55,6 +57,7 @@ final class MembershipChanges {
     private final AsyncDelays delays;
     private final ApplyCatchUp catchUp;
     private final LinearizableReads reads;
+    private final Supplier<Optional<String>> disagreement;
     private final long memberId;
     private final boolean strict;
     private final int learnersMax;
@@ -66,6 +69,7 @@ final class MembershipChanges {
         this.connections = replication.connections();
         this.catchUp = replication.catchUp();
         this.reads = replication.reads();
+        this.disagreement = replication::disagreement;
         this.delays = delays;
         this.memberId = settings.memberId();
         this.strict = settings.config().cluster().strictReconfigCheck();
@@ -75,6 +79,13 @@ final class MembershipChanges {
     private record Change(ConfChange.Type type, long id, Bytes context) {}
 
     CompletableFuture<List<Member>> add(Member member) {
+        Optional<String> reason = disagreement.get();
+        if (reason.isPresent()) {
+            return rejected(
+                    "rejecting member add request",
+                    member.id(),
+                    new EtcdException(StatusCode.FAILED_PRECONDITION, "no member is added, because " + reason.get()));
+        }
         Change change = member.learner()
                 ? new Change(
                         ConfChange.Type.ADD_LEARNER_NODE, member.id(), MemberRecords.encodeLearner(member, learnersMax))

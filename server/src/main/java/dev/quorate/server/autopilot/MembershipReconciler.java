@@ -176,6 +176,9 @@ final class MembershipReconciler {
         }
         Optional<String> text =
                 last != null && paused ? Optional.of(Sentences.disagreement(last, self.now())) : decision.obstacle();
+        if (action.isPresent() && !(action.get().change() instanceof MembershipChange.Promote)) {
+            text = text.or(replication::disagreement);
+        }
         synchronized (this) {
             hindrance = text;
         }

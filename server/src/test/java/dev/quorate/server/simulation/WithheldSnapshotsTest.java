@@ -158,6 +158,26 @@ class WithheldSnapshotsTest {
     }
 
     @Test
+    void aMemberIsAddedDuringADifferenceOnlyOnceTheOtherSideIsStopped() {
+        outvoteTheFollower();
+        world.wrongWrite().lift(leader.memberId(), follower.id());
+        operator.await(
+                "the leader learns of the lift",
+                () -> subjects(leader, ProblemCode.HASHES_DIFFER).contains(follower.id()));
+        assertThatThrownBy(() -> leader.services()
+                        .cluster()
+                        .memberAdd(List.of("http://new:2380"), true)
+                        .getNow(null))
+                .hasMessageContainingAll(
+                        Long.toHexString(follower.id()) + " differs", "stop the members of the other side");
+
+        operator.remove(follower);
+        operator.write(LOG_ENTRIES);
+        operator.add();
+        assertThat(WrongValue.of(running(world.members().get(3)))).isEqualTo(WrongValue.RIGHT);
+    }
+
+    @Test
     void anAlarmAbortsASnapshotThatIsOnItsWay() throws IOException {
         try (OutgoingSnapshot snapshot =
                 (OutgoingSnapshot) leader.takeSnapshot().state()) {
