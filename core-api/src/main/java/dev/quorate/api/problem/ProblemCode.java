@@ -61,6 +61,13 @@ public enum ProblemCode {
     MEMBERS_FORCED(
             "remove the flag, and restart the member. Keep the data directories of its former peers, which may have later writes: they exit when they reach this member"),
     /**
+     * A peer runs an etcd before 3.5.33, 3.6.14 or 3.7.1.
+     *
+     * <p>See docs/operators/coming-from-etcd.md#switching.
+     */
+    MEMBERS_OLD_ETCD("update etcd on that member, or switch it to Quorate. There is no risk without authentication and"
+            + " nested transactions, as under Kubernetes"),
+    /**
      * Round trips to a peer keep taking longer than both 250 ms and a quarter of the election timeout.
      *
      * <p>Choose ten times the round-trip time.

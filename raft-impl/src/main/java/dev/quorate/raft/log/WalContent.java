@@ -56,6 +56,11 @@ public record WalContent(
         return end.segments().getLast().name();
     }
 
+    /** Returns whether the last intact record completes a batch of Quorate. It never does after etcd has run. */
+    public boolean endsWithOwnBatch() {
+        return end.padded();
+    }
+
     /** Describes the torn batch that {@link Wal#open} discards; empty if there is none. */
     public Optional<String> tornTail() {
         return end.torn()

@@ -48,6 +48,7 @@ import org.slf4j.Logger;
  * DATA/member/differences   differences from peers, verdicts, and the sender of the last snapshot, if any
  * DATA/member/had-log       empty; shows that a member has run with a log, wherever that is
  * DATA/member/split-brain   empty; the member does not start, see {@code LostDataGuard}
+ * DATA/member/forced        empty; the last startup had --force-new-cluster, so the next one skips that flag
  * DATA/member/LOCK          locked while a process runs on it; each lock file then has an {@link OwnerRecord}
  * DATA/moving.lock          locked while the autopilot or a migration moves {@code member}
  * DATA/restoring.tmp/       the member that a restore writes
@@ -64,6 +65,7 @@ public final class DataDir implements AutoCloseable {
     private static final Logger LOG = Logs.of(DataDir.class);
     private static final String LOCK = "LOCK";
     private static final String HAD_LOG = "had-log";
+    private static final String FORCED = "forced";
 
     private final Path data;
     private final Path member;
@@ -277,6 +279,20 @@ public final class DataDir implements AutoCloseable {
     public void rememberLog() throws IOException {
         if (!hadLog()) {
             DurableFiles.write(member.resolve(HAD_LOG), new byte[0]);
+        }
+    }
+
+    /** Returns whether the last startup had {@code --force-new-cluster}. */
+    public static boolean wasForced(Path data) {
+        return Files.exists(member(data).resolve(FORCED));
+    }
+
+    /** Records whether this startup has {@code --force-new-cluster}, whose entries must be durable already. */
+    public void rememberForce(boolean given) throws IOException {
+        if (!given) {
+            Files.deleteIfExists(member.resolve(FORCED));
+        } else if (!wasForced(data)) {
+            DurableFiles.write(member.resolve(FORCED), new byte[0]);
         }
     }
 

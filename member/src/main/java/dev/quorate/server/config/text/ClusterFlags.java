@@ -37,7 +37,7 @@ final class ClusterFlags {
                         .text(now.token()))
                 .withForceNew(in.flag(
                                 "force-new-cluster",
-                                "Remove all other members at startup and continue as a one-member cluster. With the autopilot, this takes effect only once, and only if the cluster has no quorum.")
+                                "Remove all other members at startup and continue as a one-member cluster. This takes effect only once, until the member has started without the flag. With the autopilot, it takes effect only if the cluster has no quorum.")
                         .bool(now.forceNew()))
                 .withStrictReconfigCheck(
                         in.flag("strict-reconfig-check", "Reject membership changes that could cause quorum loss.")
@@ -61,6 +61,15 @@ final class ClusterFlags {
             return cluster;
         }
         return cluster.withInitialMembers(Optional.of(InitialCluster.parse(text)));
+    }
+
+    static boolean allowsOldEtcd(Declarations in, boolean now) {
+        in.group("Cluster");
+        return in.flag(
+                        "allow-old-etcd",
+                        "Switch or join although a peer runs an etcd before 3.5.33, 3.6.14 or 3.7.1. With authentication or nested transactions, this member can then lose acknowledged writes.")
+                .own()
+                .bool(now);
     }
 
     private static AutopilotConfig autopilot(Declarations in, AutopilotConfig now) {

@@ -89,6 +89,7 @@ public final class MemberFlags {
         ClientConfig clients = NetworkFlags.clients(in, now.clients());
         PeerConfig peers = NetworkFlags.peers(in, now.peers(), gates);
         TlsFlags tls = new TlsFlags(in);
+        boolean allowsOldEtcd = ClusterFlags.allowsOldEtcd(in, before.allowsOldEtcd());
         MemberConfig config = new MemberConfig(
                 name,
                 storage,
@@ -105,6 +106,7 @@ public final class MemberFlags {
         }
         LaunchSettings settings = before.withConfig(config)
                 .withDiscardsV2Data(discardsV2Data || before.discardsV2Data())
+                .withAllowsOldEtcd(allowsOldEtcd)
                 .withNamedEngine(in.get("storage").isGiven() ? storage.engine() : before.namedEngine());
         return new Result(settings, gates, database);
     }

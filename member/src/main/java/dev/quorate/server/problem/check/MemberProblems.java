@@ -73,7 +73,7 @@ public final class MemberProblems {
         ClusterConfig cluster = member.settings().config().cluster();
         if (cluster.forceNew() && !cluster.autopilot().enabled()) {
             list.watch(() -> List.of(ProblemCode.MEMBERS_FORCED.of(
-                    "it runs with --force-new-cluster, which removes all other members at each startup")));
+                    "it runs with --force-new-cluster, which has removed any other members at this startup")));
         }
         list.watch(checks::raft);
         list.watch(() -> checks.withOwnRemedies(checks.alarms()));
@@ -156,11 +156,25 @@ public final class MemberProblems {
         } else if (now() - leaderNanos > LEADERLESS_ELECTIONS * electionNanos) {
             found.add(ProblemCode.QUORUM_NO_LEADER.of("no leader is known"));
         }
+        if (member.settings().launch().skipsForce()) {
+            found.add(skippedForce(!found.isEmpty()));
+        }
         long count = elections.count(elected, now());
         if (count > ELECTIONS_MAX) {
             found.add(ProblemCode.QUORUM_ELECTIONS.of("the leader was lost " + count + " times in 15 minutes"));
         }
         return found;
+    }
+
+    private static Problem skippedForce(boolean leaderless) {
+        String cause = "it has skipped --force-new-cluster, because its last startup had that flag too";
+        return leaderless
+                ? ProblemCode.MEMBERS_FORCED
+                        .of("quorum", cause + ", and it has no quorum")
+                        .withRemedy(
+                                "start the other members. Only if they are lost for good, force a new cluster"
+                                        + " again: start this member once without the flag, stop it, and start it with the flag")
+                : ProblemCode.MEMBERS_FORCED.of(cause).withRemedy("remove the flag, and restart the member");
     }
 
     private List<Problem> alarms() {

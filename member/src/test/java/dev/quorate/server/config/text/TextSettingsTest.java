@@ -84,7 +84,8 @@ class TextSettingsTest {
             String name = setting.name();
             if (setting.effect() != Setting.Effect.SERVED
                     || name.startsWith("database-") // MemberConfig has no component for these
-                    || List.of("feature-gates", "v2-deprecation").contains(name)) {
+                    || List.of("feature-gates", "v2-deprecation", "allow-old-etcd")
+                            .contains(name)) {
                 continue;
             }
             MemberConfig changed = apply(base, name, another(setting));

@@ -159,16 +159,16 @@ final class Admission {
      */
     static void refuseIfStarted(long id, Set<Long> started) {
         if (started.contains(id)) {
-            throw new BootException("member " + Long.toHexString(id) + " has already been bootstrapped, but its data"
-                    + " directory is empty or new. Start it on its former directory, or restore it like its peers."
-                    + " Otherwise remove the member from the cluster, add it again, delete what this start has written"
-                    + " to the directory, and start it with initial-cluster-state=existing");
+            throw new BootException(
+                    "member " + Long.toHexString(id) + " has already been bootstrapped, but its data"
+                            + " directory is empty or new. Start it on its former directory, or restore it like its peers."
+                            + " Otherwise remove the member from the cluster, add it again, delete what this start has written"
+                            + " to the directory, and start it with initial-cluster-state=existing. To bootstrap another cluster instead, stop the running one first");
         }
     }
 
     /**
-     * Refuses a member with a derived id whose URL belongs to a cluster with random ids. Any other cluster with that
-     * URL has another token, and is ignored as in etcd.
+     * Refuses a member with a derived id whose URL belongs to a cluster with random ids.
      *
      * @throws BootException if one of the members has a random id, and another id has a URL of this member
      */

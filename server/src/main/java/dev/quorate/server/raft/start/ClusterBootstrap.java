@@ -49,7 +49,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
         MemberConfig config = others.discover(settings.config());
         return config.cluster().initialState() == ClusterConfig.State.NEW
                 ? ofNew(settings.withConfig(config), others)
-                : ofExisting(config, others);
+                : ofExisting(config, others, settings.allowsOldEtcd());
     }
 
     /**
@@ -138,17 +138,18 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
         List<String> ownUrls = byName(known, config.name()).peerUrls();
         Admission.refuseIfAutopilotHas(identity.memberId(), ownUrls, found.members());
         for (Member member : found.members()) {
-            if (found.clusterId() == identity.clusterId()
-                    && member.id() != identity.memberId()
-                    && member.peerUrls().equals(ownUrls)) {
-                Admission.refuseIfStarted(member.id(), found.started());
+            if (member.id() == identity.memberId() || !member.peerUrls().equals(ownUrls)) {
+                continue;
+            }
+            Admission.refuseIfStarted(member.id(), found.started()); // also in a restored cluster, whose ids differ
+            if (found.clusterId() == identity.clusterId()) {
                 throw new BootException("member " + Long.toHexString(member.id()) + " was added to a running cluster"
                         + " with the peer URL " + ownUrls.get(0) + ": start it with initial-cluster-state=existing");
             }
         }
     }
 
-    private static ClusterBootstrap ofExisting(MemberConfig config, RemoteMembers others) {
+    private static ClusterBootstrap ofExisting(MemberConfig config, RemoteMembers others, boolean allowsOldEtcd) {
         InitialCluster cluster = config.seeds();
         checkLocalName(config, cluster);
         checkUnique(cluster);
@@ -172,9 +173,11 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
         if (!unpublished) {
             Admission.refuseIfStarted(self.id(), found.started());
         }
-        others.checkVersion(found.members().stream()
-                .filter(member -> member.id() != self.id())
-                .toList());
+        others.checkVersion(
+                found.members().stream()
+                        .filter(member -> member.id() != self.id())
+                        .toList(),
+                allowsOldEtcd);
         checkLearners(config, found.members());
         return new ClusterBootstrap(new Identity(self.id(), found.clusterId()), List.of(), found.members());
     }

@@ -3,16 +3,25 @@ package dev.quorate.server.raft.start;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
+import dev.quorate.api.platform.Adapters;
+import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.membership.Membership;
+import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
-import dev.quorate.raft.log.WalSurvey;
+import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerTransportProvider.Answer;
+import dev.quorate.schema.Buckets;
 import dev.quorate.server.apply.OldEtcd;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.StorageConfig;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.StorageEngines;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,51 +35,75 @@ import java.util.concurrent.TimeUnit;
  */
 final class OldEtcdGuard {
     private final MemberConfig config;
+    private final boolean allowsRisk;
     private final RemoteMembers remote;
     private boolean asked;
     private boolean refused;
 
-    OldEtcdGuard(MemberConfig config, RemoteMembers remote) {
-        this.config = config;
+    OldEtcdGuard(LaunchSettings settings, RemoteMembers remote) {
+        config = settings.config();
+        allowsRisk = settings.allowsOldEtcd();
         this.remote = remote;
     }
 
-    /** Checks an opened member. A new or restored cluster converts nothing, and so does not wait for its peers. */
+    /** Checks a directory of etcd that Quorate has never locked, without changing a file. */
+    void checkIfForeign(StartingDirectory directory, Adapters adapters) {
+        StorageConfig storage = config.storage();
+        if (!storage.engine().equals("bbolt")
+                || !DataDir.storedEngines(storage.dataDir()).equals(List.of("bbolt"))
+                || Files.exists(storage.dataDir().resolve("member/LOCK"))) {
+            return;
+        }
+        directory.check();
+        try (DataDir data =
+                        DataDir.openReadOnly(storage.dataDir(), storage.walDir().orElse(null));
+                StorageEngine store =
+                        StorageEngines.named("bbolt", adapters).openReadOnly(data.storeOf("bbolt"), Buckets.ALL)) {
+            Wal.read(data.wal(), Long.MAX_VALUE, 0).ifPresent(log -> check(data, store, log));
+        } catch (StorageException | WalDamagedException _) {
+            // The next steps report that, or repair it and check again.
+        }
+    }
+
     void check(StoredMember stored) {
         WalContent log = stored.content();
         DataDir data = stored.dataDir();
-        if (log == null || data == null) {
-            return;
-        }
-        if (!OldEtcd.isUnknown(Membership.restore(stored.engine()).clusterVersion())
-                || !new WalSurvey(data.wal()).endsWithOwnRecord()) {
-            check(stored.engine(), new ClusterBootstrap.Identity(log.memberId(), log.clusterId()));
+        if (log != null && data != null) {
+            check(data, stored.engine(), log);
         }
     }
 
     /**
-     * Asks all peers in the store at once. Does so only once in a startup, and not if the member is to run alone.
+     * Asks all peers in the store at once. Does so only once in a startup, and not if the member is to run alone. A new
+     * or restored cluster converts nothing, and so does not wait for its peers.
      *
-     * @throws BootException if a peer answers with a version below 3.5
+     * @throws BootException if a peer answers with a version below 3.5, or with a risky one after etcd has run last
      */
-    void check(StorageReader store, ClusterBootstrap.Identity own) {
+    void check(DataDir data, StorageReader store, WalContent log) {
         Membership rows = Membership.restore(store);
-        if (asked || config.cluster().forceNew() || !OldEtcd.isPossibleAt(rows.clusterVersion())) {
+        boolean crashed = data.hadLog() && log.tornTail().isPresent();
+        boolean switches = !log.endsWithOwnBatch() && !crashed;
+        if (asked
+                || config.cluster().forceNew()
+                || !(switches || (OldEtcd.isOld(rows.clusterVersion()) && !OldEtcd.isUnknown(rows.clusterVersion())))) {
             return;
         }
         asked = true;
         List<Call> calls = new ArrayList<>();
         try {
             for (Member peer : rows.members()) {
-                if (peer.id() != own.memberId()) {
+                if (peer.id() != log.memberId()) {
                     peer.peerUrls()
                             .forEach(url -> calls.add(new Call(peer.id(), url, send(url, PeerCallNames.VERSION))));
                 }
             }
             for (Call call : calls) {
-                Optional<String> refusal =
-                        await(call.answer).flatMap(answer -> OldEtcd.refusal(call.peerId, answer.body()));
-                if (refusal.isPresent() && !isOfOtherCluster(call.url, own.clusterId())) {
+                Optional<String> refusal = await(call.answer)
+                        .flatMap(answer -> OldEtcd.refusal(call.peerId, answer.body())
+                                .or(() -> OldEtcd.risk(call.peerId, answer.body())
+                                        .filter(_ -> switches && !allowsRisk)
+                                        .map(OldEtcd::refusalOf)));
+                if (refusal.isPresent() && !isOfOtherCluster(call.url, log.clusterId())) {
                     refused = true;
                     throw new BootException(refusal.get());
                 }

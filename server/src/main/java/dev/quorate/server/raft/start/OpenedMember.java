@@ -112,6 +112,10 @@ final class OpenedMember implements StartupSequence.Opened {
         V2Filter state =
                 machine.filterV2Data(assembly.member(), ports.environment().faults());
         DataDir data = stored.dataDir();
+        if (data != null) {
+            data.rememberForce(config.cluster().forceNew()
+                    || assembly.member().settings().launch().skipsForce());
+        }
         assembly.member()
                 .loadDifferences(
                         data == null ? new DifferencesFile(null) : data.differences(),
@@ -139,6 +143,7 @@ final class OpenedMember implements StartupSequence.Opened {
         if (data != null) {
             ports.environment().problems().watch(data::problems);
         }
+        ports.environment().problems().watch(new OldEtcdProblems(member.membership(), ports.peers())::problems);
         MemberProblems.watch(
                 member, ports.environment(), volume.freeBytes(), volume.reserveBytes(), machine.peerProblems());
         for (MemberFeature feature : host.features()) {

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -173,9 +174,10 @@ final class RemoteMembers {
     /**
      * Checks that this member supports the version of the cluster. At least one member has to respond.
      *
-     * @throws BootException if no member responds, the version is not supported, or a member is an {@link OldEtcd}
+     * @throws BootException if no member responds, the version is not supported, or a member is an {@link OldEtcd}. A
+     *     risky patch release counts only if this would be the first member of Quorate
      */
-    void checkVersion(List<Member> members) {
+    void checkVersion(List<Member> members, boolean allowsRisk) {
         boolean downgrade = members.stream()
                 .flatMap(member -> ask(member, PeerCallNames.DOWNGRADE_ENABLED).stream())
                 .findFirst()
@@ -184,8 +186,8 @@ final class RemoteMembers {
         ServerVersion lowest = downgrade ? NEXT_CLUSTER_VERSION : MIN_CLUSTER_VERSION;
         ServerVersion highest = downgrade ? NEXT_CLUSTER_VERSION : MAX_CLUSTER_VERSION;
         List<ServerVersion> versions = members.stream()
-                .flatMap(member ->
-                        ask(member, PeerCallNames.VERSION).stream().map(answer -> refuseIfOld(member, answer)))
+                .flatMap(member -> ask(member, PeerCallNames.VERSION).stream()
+                        .map(answer -> refuseIfOld(member, answer, () -> allowsRisk || hasQuorate(members))))
                 .map(answer -> ServerVersion.parse(VersionsRecord.decode(answer).cluster()))
                 .flatMap(Stream::ofNullable)
                 .toList();
@@ -201,10 +203,18 @@ final class RemoteMembers {
         }
     }
 
-    private static Bytes refuseIfOld(Member member, Bytes versions) {
-        OldEtcd.refusal(member.id(), versions).ifPresent(message -> {
-            throw new BootException(message);
-        });
+    private boolean hasQuorate(List<Member> members) {
+        return members.stream().anyMatch(member -> ask(member, StoreGuard.CALL).isPresent());
+    }
+
+    private static Bytes refuseIfOld(Member member, Bytes versions, BooleanSupplier takesRisk) {
+        OldEtcd.refusal(member.id(), versions)
+                .or(() -> OldEtcd.risk(member.id(), versions)
+                        .filter(_ -> !takesRisk.getAsBoolean())
+                        .map(OldEtcd::refusalOf))
+                .ifPresent(message -> {
+                    throw new BootException(message);
+                });
         return versions;
     }
 

@@ -50,8 +50,8 @@ import org.slf4j.Logger;
  * that has not answered within one timeout for absent.
  */
 final class StoreGuard implements AutoCloseable, ProblemList.Journal {
-    /** The request and the response are a {@link StoreClaim}. */
-    private static final String CALL = "store";
+    /** The request and the response are a {@link StoreClaim}. Every member of Quorate answers any request. */
+    static final String CALL = "store";
 
     private static final Logger LOG = Logs.of(StoreGuard.class);
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -17,6 +17,8 @@ import dev.quorate.server.runtime.StartWaits;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Ids and messages are those of real etcd 3.7.1, started with the same settings. */
 class ClusterBootstrapTest {
@@ -236,5 +238,30 @@ class ClusterBootstrapTest {
         assertThat(InitialCluster.parse("a=HTTP://app_etcd_1:1,b=https://[::1]:2")
                         .normalized())
                 .hasToString("a=http://app_etcd_1:1,b=https://[::1]:2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.5.32, 3.5.33", "3.6.13, 3.6.14", "3.7.0, 3.7.1"})
+    void joinsAnOldPatchReleaseOnlyOnRequestOrBesideQuorate(String old, String fixed) {
+        String members = "[{\"id\":4,\"peerURLs\":[\"" + A_URL + "\"]},{\"id\":5,\"peerURLs\":[\"" + B_URL
+                + "\"]},{\"id\":6,\"peerURLs\":[\"" + C_URL + "\"]}]";
+        String version = "{\"etcdserver\":\"%s\",\"etcdcluster\":\"3.5.0\"}";
+        MemberConfig config = joining("a", A_URL, "a=" + A_URL + ",b=" + B_URL + ",c=" + C_URL);
+        peers.answer(B_URL, PeerCallNames.MEMBERS, 7, members)
+                .answer(B_URL, PeerCallNames.VERSION, 7, version.formatted(fixed));
+        assertThat(found(config).identity().memberId()).isEqualTo(4);
+
+        peers.answer(B_URL, PeerCallNames.VERSION, 7, version.formatted(old));
+        assertThatThrownBy(() -> found(config))
+                .hasMessageContainingAll("member 5 runs etcd " + old, fixed, "--allow-old-etcd", "Kubernetes");
+        RemoteMembers remote =
+                new RemoteMembers(peers, null, PeerSockets.DEFAULTS, 1, Adapters.INSTALLED, new StartWaits());
+        assertThat(ClusterBootstrap.of(LaunchSettings.of(config).withAllowsOldEtcd(true), remote)
+                        .identity()
+                        .memberId())
+                .isEqualTo(4);
+
+        peers.answer(C_URL, StoreGuard.CALL, 7, "");
+        assertThat(found(config).identity().memberId()).isEqualTo(4);
     }
 }

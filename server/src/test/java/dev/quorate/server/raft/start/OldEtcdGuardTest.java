@@ -15,6 +15,7 @@ import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.StorageEngines;
@@ -63,7 +64,8 @@ class OldEtcdGuardTest {
         try (DataDir directory = DataDir.open(data, null);
                 StorageEngine engine = StorageEngines.named("h2").open(directory.store("h2"), Buckets.ALL)) {
             var log = Wal.read(directory.wal(), Long.MAX_VALUE, 0).orElseThrow();
-            new OldEtcdGuard(config, remote).check(new StoredMember(config, engine, directory, log, null));
+            new OldEtcdGuard(LaunchSettings.of(config), remote)
+                    .check(new StoredMember(config, engine, directory, log, null));
         }
     }
 

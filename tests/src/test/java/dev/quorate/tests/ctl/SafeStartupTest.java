@@ -1,0 +1,161 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package dev.quorate.tests.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.api.waiting.Conditions;
+import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.security.authority.CertificateSpec;
+import dev.quorate.security.authority.TestAuthority;
+import dev.quorate.security.authority.TestCertificate;
+import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.tests.harness.Program;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A forgotten or incomplete setting loses and exposes nothing. */
+@Tag("slow")
+@Timeout(240)
+class SafeStartupTest extends EmbeddedNodes {
+    private static Program ctl(Node node, String line) {
+        return new InProcessCtl(node.url).run(line, "");
+    }
+
+    private static void succeeds(Node node, String line) {
+        Conditions.retry(line, () -> ctl(node, line), result -> result.exitCode() == 0);
+    }
+
+    private static int members(Node node) {
+        return node.member().cluster().memberList(true).join().members().size();
+    }
+
+    private static String get(String url, String path, String... headers) throws IOException {
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), URI.create(url).getPort())) {
+            socket.setSoTimeout(60_000);
+            String request = "GET " + path + " HTTP/1.0\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void noPortServesAForeignWebPage() throws IOException {
+        String metrics = "http://127.0.0.1:" + FreePort.next();
+        Node node = single("listen-metrics-urls=" + metrics, "advertise-client-urls=http://m1.example:2379");
+        for (String url : List.of(node.url, node.peerUrl, metrics)) {
+            String path = url.equals(metrics) ? "/livez" : "/version";
+            assertThat(get(url, path, "Host: localhost"))
+                    .startsWith("HTTP/1.0 200")
+                    .doesNotContain("Access-Control");
+            assertThat(get(url, path, "Host: localhost", "Origin: https://page.example"))
+                    .startsWith("HTTP/1.0 403");
+            assertThat(get(url, path, "Host: page.example", "Origin: http://page.example"))
+                    .startsWith("HTTP/1.0 4");
+        }
+        assertThat(get(
+                        node.url,
+                        "/v3/watch",
+                        "Host: localhost",
+                        "Origin: https://page.example",
+                        "Connection: Upgrade",
+                        "Upgrade: websocket"))
+                .startsWith("HTTP/1.0 403");
+        assertThat(get(node.url, "/version", "Host: page.example")).startsWith("HTTP/1.0 421");
+        assertThat(get(node.url, "/version", "Host: m1.example")).startsWith("HTTP/1.0 200");
+        assertThat(get(metrics, "/livez", "Host: service")).startsWith("HTTP/1.0 200");
+    }
+
+    @Test
+    void aForgottenForceFlagActsOnce() {
+        String metrics = "http://127.0.0.1:" + FreePort.next();
+        Node first = new Node("listen-metrics-urls=" + metrics);
+        Node second = new Node();
+        Node third = new Node();
+        first.settings.put("force-new-cluster", "true");
+        cluster(first, second, third); // there is nothing to remove yet
+        first.stop();
+        succeeds(second, "put key majority");
+
+        first.launch().member();
+        assertThat(ctl(first, "get key --print-value-only").out()).isEqualTo("majority\n");
+        assertThat(members(first)).isEqualTo(3);
+        assertThat(ctl(first, "doctor").out())
+                .contains("skipped --force-new-cluster")
+                .doesNotContain("lost for good");
+
+        nodes.forEach(Node::stop);
+        first.launch();
+        Conditions.retry(
+                "the advice",
+                () -> new InProcessCtl(metrics).run("doctor", "").out(),
+                out -> out.contains("start the other members. Only if they are lost for good"));
+        first.stop();
+        first.settings.remove("force-new-cluster");
+        first.launch();
+        Conditions.await("the startup without the flag", () -> Files.notExists(work.resolve("m1/member/forced")));
+        first.stop();
+        first.settings.put("force-new-cluster", "true");
+        assertThat(members(first.launch())).isOne();
+
+        succeeds(first, "member add m4 --learner --peer-urls http://127.0.0.1:" + FreePort.next());
+        first.stop();
+        assertThat(members(first.launch())).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        http  | client-cert-auth=true cert-file key-file trusted-ca-file                     | no URL in --listen-client-urls
+        http  | cert-file key-file trusted-ca-file                                           | remove --trusted-ca-file
+        http  | client-cert-auth=true                                                        | remove --client-cert-auth
+        https | client-cert-auth=true cert-file key-file                                     | set --trusted-ca-file
+        https | client-cert-auth=true auto-tls=true trusted-ca-file                          | --auto-tls verifies none
+        http  | peer-client-cert-auth=true peer-cert-file peer-key-file peer-trusted-ca-file | no URL in --listen-peer-urls
+        https | peer-client-cert-auth=true peer-cert-file peer-key-file                      | set --peer-trusted-ca-file
+        https | peer-client-cert-auth=true peer-auto-tls=true                                | --peer-auto-tls verifies none
+        """)
+    void rejectsClientCertificatesThatKeepNobodyOut(String scheme, String flags, String advice) {
+        TestAuthority authority = TestAuthority.create(work, "ca");
+        TestCertificate own = authority.issue("own", CertificateSpec.named("own"));
+        Node node = new Node();
+        for (String flag : flags.split(" ")) {
+            Path file = flag.endsWith("ca-file")
+                    ? authority.write("ca.crt")
+                    : flag.endsWith("key-file") ? own.key() : own.cert();
+            node.settings.put(flag.replace("=true", ""), flag.endsWith("=true") ? "true" : file.toString());
+        }
+        node.settings.compute(
+                flags.startsWith("peer") ? "listen-peer-urls" : "listen-client-urls",
+                (_, url) -> String.valueOf(url).replace("http", scheme));
+
+        assertThatThrownBy(() -> node.launch().member()).hasMessageContaining(advice);
+    }
+
+    @Test
+    void startsNoEmptyStoreBesideTheData() throws IOException {
+        Node node = single("storage=h2");
+        node.put("key", 1);
+        node.stop();
+        Path member = work.resolve("m1/member");
+        assertThatThrownBy(() -> EmbeddedMember.on(member).start().close())
+                .hasMessageContaining("Set data-dir to its parent");
+
+        Path kept = Files.move(member, work.resolve("m1/member.v2"));
+        assertThatThrownBy(() -> node.launch().member()).hasMessageContaining("rename it to");
+        node.stop();
+        Files.move(kept, member);
+        assertThat(node.launch().member().client().get("key")).isPresent();
+    }
+}
