@@ -15,6 +15,7 @@ def main(names: list[str]) -> None:
     assert len(BLOCKS) == PAGE.count("```sh"), "each block of commands needs a name"
     os.chdir(os.environ["WORK"])
     os.environ.update(CHART=str(next(Path(os.environ["STAGED"]).glob("quorate-*.tgz"))), IMAGE="localhost/quorate")
+    os.environ["ACCESS"] = "allowAnonymous=true"
     try:
         for name in names or scenarios:
             scenarios[name]()

@@ -279,7 +279,7 @@ def migrated() -> None:
         assert "=9010" in run("kubectl exec quorate-0 -- cat /proc/1/cmdline")
         assert follow("connect").split() == ["OK", "greeting", "hello"]
     follow("uninstall")
-    rejected('helm install quorate "$CHART" --set clusterDomain=corp.example', "delete secret quorate-peers")
+    rejected('helm install quorate "$CHART" --set "$ACCESS",clusterDomain=x.example', "delete secret quorate-peers")
 
     enter("empty")
     with step("install with the defaults"):
@@ -336,7 +336,7 @@ def migrated() -> None:
         for generation, log in ((1, "is outdated"), (3, "would start empty"), (2, "ready to serve")):
             follow("uninstall")
             run(f"""kubectl wait --for=delete pod -l app.kubernetes.io/name=quorate --timeout=2m
-                helm install quorate "$CHART" --set generation={generation}""")
+                helm install quorate "$CHART" --set "$ACCESS",generation={generation}""")
             eventually(f"kubectl logs quorate-0 | grep '{log}'")
         assert_healthy(3)
         assert run(color) == "blue\n"
@@ -344,7 +344,7 @@ def migrated() -> None:
         eventually("for n in 0 1 2; do kubectl exec quorate-$n -- ls /backups/2; done | grep backup-")
         run("for n in 0 1 2; do kubectl exec quorate-$n -- rm -r /backups/1; done")
         follow("uninstall")
-        run('kubectl delete pvc data-quorate-{0,1,2} && helm install quorate "$CHART"')
+        run('kubectl delete pvc data-quorate-{0,1,2} && helm install quorate "$CHART" --set "$ACCESS"')
         eventually("kubectl logs -l app.kubernetes.io/name=quorate | grep 'has backups such as /backups/2/'")
     follow("uninstall")
 
@@ -479,7 +479,7 @@ class Bucket:
             self.await_archive()
             run("helm get values quorate -o yaml > saved.yaml")
             self.lose_everything()
-            run('helm install quorate "$CHART" --values bucket.yaml')
+            run('helm install quorate "$CHART" --set "$ACCESS" --values bucket.yaml')
             eventually("kubectl logs quorate-0 | grep 'has another initial-cluster-token'")
             follow("uninstall")
             await_deletions()
@@ -505,7 +505,7 @@ class Bucket:
             replace = "kubectl create secret generic quorate-key --dry-run=client -o yaml --from-file=key.txt={} | "
             replace += "kubectl replace -f -"
             run("age-keygen -o wrong.txt && " + replace.format("wrong.txt"))
-            run('helm install quorate "$CHART" --values bucket.yaml')
+            run('helm install quorate "$CHART" --set "$ACCESS" --values bucket.yaml')
             eventually("kubectl logs -l app.kubernetes.io/name=quorate | grep 'no key in /bucket/key/key.txt'")
             rejected("kubectl wait --for=condition=Ready pod quorate-0 --timeout=15s", "timed out")
             run(replace.format("key.txt") + " && kubectl delete pod --wait=false -l app.kubernetes.io/name=quorate")

@@ -113,6 +113,10 @@ rootPassword:
   existingSecret: ""
   key: password
 
+# Lets every pod that can reach the cluster read and write all keys. Without it, the chart requires rootPassword, or client
+# certificates by settings.trusted-ca-file.
+allowAnonymous: false
+
 # What a new cluster starts from: "upload", or a backup such as /backups/1/backup-2026-05-01T06-00-00Z.db.
 # It is ignored while the cluster has data. With a bucket, clear it after the restore.
 snapshot: ""

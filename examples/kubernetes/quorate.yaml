@@ -1,5 +1,5 @@
 # Three servers with the autopilot. See README.md in this folder.
-# The ports have no TLS and no login: keep other pods away from them, or add certificates.
+# The ports have no TLS and no login, so the NetworkPolicy keeps other pods away from them.
 # If pods have lost their data, follow "Recover" there before you delete any pod.
 apiVersion: v1
 kind: Service
@@ -15,6 +15,24 @@ spec:
     - {name: client, port: 2379}
     - {name: peer, port: 2380}
     - {name: metrics, port: 2381}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: quorate
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: quorate
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector: {matchLabels: {app.kubernetes.io/name: quorate}}
+    # Each of these pods can read and write all keys. To collect metrics, add a rule for the port 2381.
+    - from:
+        - podSelector: {matchLabels: {quorate-client: "true"}}
+      ports:
+        - {port: 2379}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

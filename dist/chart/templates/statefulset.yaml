@@ -1,6 +1,7 @@
 {{- include "quorate.checkValues" . }}
+{{- if not (.Values.database).url }}{{ include "quorate.checkUpgrade" . }}{{ end }}
+{{- include "quorate.checkAccess" . }}
 {{- if not (.Values.database).url }}
-{{- include "quorate.checkUpgrade" . }}
 {{- $name := include "quorate.name" . }}
 {{- $domain := include "quorate.domain" . }}
 {{- $generation := int .Values.generation }}
