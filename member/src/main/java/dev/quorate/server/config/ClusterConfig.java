@@ -14,7 +14,8 @@ import org.apiguardian.api.API;
  * @param initialMembers members of the initial cluster, including this one; a single-member cluster if empty
  * @param initialState whether to create the cluster or to join an existing one
  * @param token distinguishes clusters with the same peer URLs; member ids depend on it
- * @param forceNew whether to remove all other members at the start and to continue as a single-member cluster
+ * @param forceNew whether to remove all other members at the start and to continue as a single-member cluster; skipped
+ *     if the last startup had it too
  * @param strictReconfigCheck whether to reject membership changes that could cost the quorum
  * @param learnersMax maximum number of learners
  * @param discovery how to find the initial members, in place of {@code initialMembers}

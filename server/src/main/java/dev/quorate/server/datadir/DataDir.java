@@ -282,16 +282,16 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    /** Returns whether the last startup had {@code --force-new-cluster}. */
-    public static boolean wasForced(Path data) {
-        return Files.exists(member(data).resolve(FORCED));
+    /** Returns the file that exists if the last startup had {@code --force-new-cluster}. */
+    public static Path forcedMark(Path data) {
+        return member(data).resolve(FORCED);
     }
 
     /** Records whether this startup has {@code --force-new-cluster}, whose entries must be durable already. */
     public void rememberForce(boolean given) throws IOException {
         if (!given) {
             Files.deleteIfExists(member.resolve(FORCED));
-        } else if (!wasForced(data)) {
+        } else if (Files.notExists(member.resolve(FORCED))) {
             DurableFiles.write(member.resolve(FORCED), new byte[0]);
         }
     }

@@ -63,10 +63,6 @@ final class MemberSeries implements AutoCloseable {
         RunningMember.Progress before = served;
         if (before == null) {
             directory = inDatabase ? null : directoryKey();
-            // The autopilot records that it has obeyed this flag, and would forget that at a start without it.
-            if (!hasAutopilot()) {
-                settings = settings.withConfig(settings.config().withCluster(cluster -> cluster.withForceNew(false)));
-            }
         } else if (now.revision() < before.revision() && !(hasAutopilot() && !now.isOfSameMember(before))) {
             throw new BootException("the store has lost writes: it has revision " + now.revision()
                     + ", but this application has used revision " + before.revision());

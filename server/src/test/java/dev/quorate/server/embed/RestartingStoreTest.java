@@ -318,7 +318,7 @@ class RestartingStoreTest {
     }
 
     @Test
-    void forcesNoClusterAtARestart() {
+    void forcesNoClusterAtARestart() throws IOException {
         open("").close();
         try (Quorate store = open("?force-new-cluster=true")) {
             store.services()
@@ -329,6 +329,15 @@ class RestartingStoreTest {
 
             // A forced start would drop the learner. This class path has no transport to reach it.
             assertStopped(store, "could not restart");
+        }
+        assertThatThrownBy(() -> open("?force-new-cluster=true").close())
+                .hasMessageContaining("skipped force-new-cluster")
+                .hasMessageContaining(data().resolve("member/forced").toString());
+
+        Files.delete(data().resolve("member/forced"));
+        try (Quorate store = open("?force-new-cluster=true")) {
+            assertThat(store.services().cluster().memberList(true).join().members())
+                    .hasSize(1);
         }
     }
 
