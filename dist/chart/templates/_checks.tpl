@@ -26,6 +26,8 @@
     {{- fail (printf "settings.%s=%v can lose acknowledged writes; remove it" $flag $value) }}
   {{- else if and (has $flag (list "client-cert-auth" "trusted-ca-file")) (not $.Values.clientTls.existingSecret) }}
     {{- fail (printf "settings.%s has no effect without TLS; set clientTls.existingSecret" $flag) }}
+  {{- else if and (eq $flag "client-cert-auth") (ne (toString $value) "false") (not (get $.Values.settings "trusted-ca-file")) }}
+    {{- fail "settings.client-cert-auth would accept the certificates of every public CA; set settings.trusted-ca-file" }}
   {{- end }}
 {{- end }}
 {{- range $label, $_ := include "quorate.selector" . | fromYaml }}

@@ -76,7 +76,8 @@ final class TlsSetup {
         if (given.rules().clientsRequired()) {
             requireVerification(given, "--client-cert-auth", "", urls);
         } else if (!given.files().trustedCaFile().isEmpty()
-                && config.clients().metricsUrls().stream().noneMatch(TlsSetup::isSecure)) {
+                && (urls.stream().anyMatch(TlsSetup::isSecure)
+                        || config.clients().metricsUrls().stream().noneMatch(TlsSetup::isSecure))) {
             requireVerification(given, "--trusted-ca-file", "", urls);
         }
         if (tls != null && urls.stream().anyMatch(TlsSetup::isSecure)) {
@@ -103,8 +104,11 @@ final class TlsSetup {
             problem = "those of every public CA would be accepted: set --" + side + "trusted-ca-file";
         }
         if (!urls.isEmpty() && !problem.isEmpty()) {
+            boolean both = given.rules().clientsRequired()
+                    && !given.files().trustedCaFile().isEmpty();
             throw new BootException(flag + " requires client certificates, but " + problem
-                    + ". To accept connections without a certificate, remove " + flag);
+                    + ". To accept connections without a certificate, remove " + flag
+                    + (both ? " and --" + side + "trusted-ca-file" : ""));
         }
     }
 
@@ -152,6 +156,10 @@ final class TlsSetup {
         if (given.rules().clientsRequired()) {
             requireVerification(
                     given, "--peer-client-cert-auth", "peer-", config.peers().listenUrls());
+        } else if (!given.files().trustedCaFile().isEmpty()
+                && config.peers().listenUrls().stream().anyMatch(TlsSetup::isSecure)) {
+            requireVerification(
+                    given, "--peer-trusted-ca-file", "peer-", config.peers().listenUrls());
         }
         if (settings == null) {
             return null;

@@ -125,6 +125,8 @@ class SafeStartupTest extends EmbeddedNodes {
         http  | peer-client-cert-auth=true peer-cert-file peer-key-file peer-trusted-ca-file | no URL in --listen-peer-urls
         https | peer-client-cert-auth=true peer-cert-file peer-key-file                      | set --peer-trusted-ca-file
         https | peer-client-cert-auth=true peer-auto-tls=true                                | --peer-auto-tls verifies none
+        https | peer-auto-tls=true peer-trusted-ca-file                                      | --peer-auto-tls verifies none
+        http  | client-cert-auth=true cert-file key-file trusted-ca-file                     | remove --client-cert-auth and --trusted-ca-file
         """)
     void rejectsClientCertificatesThatKeepNobodyOut(String scheme, String flags, String advice) {
         TestAuthority authority = TestAuthority.create(work, "ca");
