@@ -68,8 +68,9 @@ record AccessRules(Set<String> origins, Set<String> hosts, Set<String> advertise
         String origin = headers.apply("Origin");
         if (!secure && !hosts.isEmpty() && !hosts.contains("*") && !hosts.contains(name)) {
             return notListed(name);
-        } else if ("same-origin".equals(headers.apply("Sec-Fetch-Site"))) {
-            return null; // browsers send it only to localhost or over TLS, so never after a DNS rebinding
+        } else if ("same-origin".equals(headers.apply("Sec-Fetch-Site"))
+                || (origin == null && "navigate".equals(headers.apply("Sec-Fetch-Mode")))) {
+            return null; // browsers send these only to localhost or over TLS, so never after a DNS rebinding
         } else if (!secure && hosts.isEmpty() && (loopback || origin != null) && !isOwn(name)) {
             return Page.error(
                     MISDIRECTED_REQUEST,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.transport.http.route.Page;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -64,6 +65,16 @@ class AccessRulesTest {
             assertThat(remedied.refusal(host, headers, port.equals("tls"), port.equals("loopback")))
                     .isNull();
         }
+    }
+
+    @Test
+    void opensTheConsoleBehindAReverseProxyWithTls() {
+        Map<String, String> typedUrl = Map.of("Sec-Fetch-Site", "none", "Sec-Fetch-Mode", "navigate");
+        assertThat(rules(Set.of(), Set.of()).refusal("proxy.example", typedUrl::get, false, true))
+                .isNull();
+        Map<String, String> form = Map.of("Origin", "https://page.example", "Sec-Fetch-Mode", "navigate");
+        assertThat(rules(Set.of(), Set.of()).refusal("localhost", form::get, false, true))
+                .isNotNull();
     }
 
     @Test

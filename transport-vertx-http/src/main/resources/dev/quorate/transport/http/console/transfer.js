@@ -79,7 +79,7 @@ async function showExport(name, folder, view) {
     const prefix = name.includes(0) ? name.slice(0, name.indexOf(0)) : name;
     const remark = prefix === name ? "" : "It exports more keys, because an argument cannot have a zero byte.";
     fill(body, problem(error), h("p", {}, "No file was saved."),
-      error instanceof TooLarge && command(`export --array --skip-leased -- ${shellWord(prefix)} > ${shellWord(utf8(fileName))}`, remark));
+      error instanceof TooLarge && command(`export --array -- ${shellWord(prefix)} > ${shellWord(utf8(fileName))}`, remark));
   }
 }
 
