@@ -32,8 +32,7 @@ final class ProcessUser implements Console.User {
     public String askPassword(Console console, String prompt) {
         java.io.Console terminal = System.console();
         if (terminal != null) {
-            console.err().print(prompt).flush();
-            char[] password = terminal.readPassword();
+            char[] password = terminal.readPassword("%s", prompt); // standard output is a terminal, and no pipe
             return password == null ? "" : new String(password);
         }
         Thread echo = new Thread(() -> stty("echo"), "echo"); // also for Ctrl-C

@@ -174,8 +174,8 @@ final class Conversion {
         }
         if (settings.prefix().length() > 1 && nodes.selected().stream().allMatch(V2Node::isDirectory)) {
             throw new IllegalArgumentException("the prefix " + KeyText.of(settings.prefix())
-                    + " matches no key to migrate; nothing was changed. A prefix has no wildcards, hidden keys need"
-                    + " --with-hidden, and --ttl=drop leaves out keys with a TTL");
+                    + " matches no key to migrate; nothing was changed. A prefix has no wildcards, --with-hidden=false leaves out"
+                    + " hidden keys, and --ttl=drop leaves out keys with a TTL");
         }
         return nodes;
     }

@@ -38,7 +38,7 @@ public final class Differences {
         CONFLICT("users and roles that exist in v3 too", "only those of v3 are kept; no flag merges them"),
         OUTSIDE(
                 "keys outside the prefix",
-                "they are only in the old data; a wider --prefix keeps them, and so does a live copy with their --prefix"),
+                "they are only in the old data; a live copy with their --prefix keeps them, and so does a wider --prefix"),
         HIDDEN("hidden keys and directories left out", "they are only in the old data; --with-hidden keeps them"),
         TTL("keys and directories left out for their TTL", "they are only in the old data; --ttl=lease keeps the keys"),
         PERMANENT("keys that lose their TTL", "they never expire; --ttl=lease keeps the TTL"),

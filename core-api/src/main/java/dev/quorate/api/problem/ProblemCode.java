@@ -54,9 +54,11 @@ public enum ProblemCode {
      */
     MEMBERS_PEER_URL("correct --initial-advertise-peer-urls, or the member list with \"quoratectl member update\""),
     /**
-     * The member runs with --force-new-cluster, and without the autopilot.
+     * The member runs with --force-new-cluster, and without the autopilot. It skips the flag if its last startup had it
+     * too.
      *
-     * <p>If the flag was a mistake, see docs/operators/troubleshooting.md#members-disagree.
+     * <p>If it has skipped the flag and has no quorum, start the other members. If the flag was a mistake, see
+     * docs/operators/troubleshooting.md#members-disagree.
      */
     MEMBERS_FORCED(
             "remove the flag, and restart the member. Keep the data directories of its former peers, which may have later writes: they exit when they reach this member"),
@@ -98,8 +100,9 @@ public enum ProblemCode {
      *
      * <p>See docs/operators/troubleshooting.md#an-outvoted-member.
      */
-    HASHES_MINORITY("delete nothing. Save that member's keys with \"quoratectl export\", and compare them with another"
-            + " member's. \"quoratectl doctor\" checks whether it can then be replaced"),
+    HASHES_MINORITY(
+            "delete nothing. Save that member's keys with \"quoratectl export --skip-leased=false\", and compare them with another"
+                    + " member's. \"quoratectl doctor\" checks whether it can then be replaced"),
     /**
      * This member and the peer in {@code subject} have different data, and it knows of no majority, or the verdict was
      * lifted.

@@ -175,17 +175,18 @@ final class KvTarget implements LiveTarget {
     }
 
     private IllegalArgumentException foreign(Bytes key) {
-        return refusal("the new cluster has the key " + KeyText.of(key) + " already, and not from a running copy");
+        return new IllegalArgumentException("the new cluster has the key " + KeyText.of(key)
+                + " already, and not from a running copy; nothing was changed. To keep its keys, run one copy per v2"
+                + " directory, each with its --prefix. " + remedy());
     }
 
     private IllegalArgumentException refusal(String reason) {
-        return new IllegalArgumentException(reason + "; nothing was changed. " + remedy()
-                + ". To keep them, copy each other directory by a run with its own --prefix");
+        return new IllegalArgumentException(reason + "; nothing was changed. " + remedy());
     }
 
     private String remedy() {
         return "If no client uses the keys with the prefix " + KeyText.of(prefix)
-                + " in the new cluster, export them, delete them and copy again";
+                + " in the new cluster, save them with \"export --skip-leased=false\", delete them and copy again";
     }
 
     /** Reads the keys with the prefix and their values. A read of only keys would not show their leases. */

@@ -57,7 +57,8 @@ final class SnapshotRestoreCommand {
 
                     The revision rises by --bump-revision, and all earlier revisions count as compacted, so that
                     watchers reload their keys, and fencing tokens do not fall. --bump-revision 0 keeps the history, and
-                    is safe only if no write has followed the snapshot.
+                    is safe only if no write has followed the snapshot. A snapshot from before an earlier restore needs
+                    a larger bump than that restore had.
 
                     With --database-url, it instead restores into a store in PostgreSQL that was never written, and
                     rejects the flags of a data directory. Run it once, before any instance starts.
@@ -156,6 +157,11 @@ final class SnapshotRestoreCommand {
         }
         cluster.forEach((member, urls) ->
                 console.err().println("added member " + member + " with peer URLs " + String.join(",", urls)));
+        if (bump != 0 && !arguments.isSet("bump-revision")) {
+            console.err()
+                    .println("raised the revision by " + bump
+                            + " and compacted the history; --bump-revision 0 keeps both");
+        }
         console.err().println("restored " + file + " to " + target);
     }
 

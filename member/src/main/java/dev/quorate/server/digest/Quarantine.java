@@ -119,7 +119,7 @@ public final class Quarantine implements SnapshotGuard {
                 ? Optional.empty()
                 : Optional.of(
                         "a majority has outvoted the data of this member, so it sends no snapshot. Use another member,"
-                                + " or read this one's keys with \"quoratectl export\". "
+                                + " or read this one's keys with \"quoratectl export --skip-leased=false\". "
                                 + howToLift(cluster.memberId()));
     }
 
