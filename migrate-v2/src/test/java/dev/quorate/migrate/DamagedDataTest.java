@@ -53,6 +53,7 @@ final class DamagedDataTest {
             List<KeyValue> keys = new ArrayList<>();
             try {
                 Migration.of(folder, RecordedMember.CLOCK)
+                        .hidden(false)
                         .transformer((nodes, sink) -> new DefaultTransformer(node -> 0).transform(nodes, keys::add))
                         .dryRun(count -> {});
             } catch (RuntimeException e) {

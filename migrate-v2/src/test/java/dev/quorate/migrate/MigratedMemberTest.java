@@ -32,7 +32,10 @@ final class MigratedMemberTest {
     @Tag("slow")
     void continuesWithTheRevisionOfTheV2Store() throws IOException {
         RecordedMember.unpack("snapshot", folder);
-        Migration.of(folder, RecordedMember.CLOCK).run(keys -> {});
+        Migration.of(folder, RecordedMember.CLOCK)
+                .ttl(TtlMode.KEEP)
+                .hidden(false)
+                .run(keys -> {});
 
         try (EmbeddedMember member = start()) {
             RangeResponse all = member.kv()

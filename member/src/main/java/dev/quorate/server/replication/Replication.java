@@ -42,7 +42,7 @@ public record Replication(
                         && connections.isConnected(Long.parseUnsignedLong(one.subject(), 16)))
                 .findFirst()
                 .map(one -> "the data of the running member " + one.subject() + " differs, and a new member could"
-                        + " overwrite the good copy: choose a side, and stop the members of the other side first"
+                        + " overwrite the good copy: choose a side, and first stop the members of the other side, or remove them if the quorum needs them"
                         + " (docs/operators/troubleshooting.md#members-disagree)");
     }
 

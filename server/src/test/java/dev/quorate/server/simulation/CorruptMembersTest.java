@@ -6,12 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.model.Member;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.seed.Tally;
-import dev.quorate.raft.spi.ConfChange;
-import dev.quorate.schema.MemberRecords;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
@@ -56,23 +53,7 @@ class CorruptMembersTest {
                                 .getNow(null))
                         .hasMessageContaining("differs");
             }
-            // As a member does that has not compared its writes yet.
-            Member learner = new Member(77, "", List.of("http://new:2380"), List.of(), true);
-            operator.repeat(
-                    one -> one.member()
-                            .replication()
-                            .proposals()
-                            .proposeConfChange(
-                                    ConfChange.Type.ADD_LEARNER_NODE,
-                                    learner.id(),
-                                    MemberRecords.encodeLearner(learner, 1),
-                                    0,
-                                    0),
-                    _ -> world.members().size() > 3);
-            world.awaitLeader();
-            operator.repeat(
-                    one -> one.services().cluster().memberPromote(learner.id()),
-                    one -> !one.member().membership().isLearner(learner.id()));
+            operator.addUnchecked();
             ServerProcess copy = Objects.requireNonNull(world.members().get(3).life());
             operator.await("the copy leads", () -> {
                 var ignored = world.awaitLeader().services().maintenance().moveLeader(copy.memberId());

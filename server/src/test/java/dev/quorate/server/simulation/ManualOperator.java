@@ -6,7 +6,10 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.Member;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.raft.spi.ConfChange;
+import dev.quorate.schema.MemberRecords;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,14 +39,54 @@ final class ManualOperator {
                 one -> one.member().membership().isRemoved(old.id()));
     }
 
+    /** Removes a member before it stops it, because the quorum needs it until then. */
+    void removeRunning(ServerMember old) {
+        old.retire();
+        repeat(
+                one -> one.services().cluster().memberRemove(old.id()),
+                one -> one.member().membership().isRemoved(old.id()));
+        stop(old);
+    }
+
     /** Adds a learner, and promotes it. */
     void add() {
+        world.rules().require(tryAdd(), "no difference prevents the new member");
+    }
+
+    /** Like {@link #add}, but returns false if all members refuse, because their data differs. */
+    boolean tryAdd() {
         int known = world.members().size();
         List<String> url = List.of("http://replacement" + ++urls + ":2380");
         repeat(
                 one -> one.services().cluster().memberAdd(url, true),
-                one -> world.members().size() > known);
-        long id = world.members().get(known).id();
+                one -> world.members().size() > known
+                        || one.member().replication().disagreement().isPresent());
+        if (world.members().size() == known) {
+            return false;
+        }
+        promote(world.members().get(known).id());
+        return true;
+    }
+
+    /** Adds a member despite a difference, as one does that has not compared its writes yet. */
+    void addUnchecked() {
+        int known = world.members().size();
+        Member learner = new Member(1000 + ++urls, "", List.of("http://replacement" + urls + ":2380"), List.of(), true);
+        repeat(
+                one -> one.member()
+                        .replication()
+                        .proposals()
+                        .proposeConfChange(
+                                ConfChange.Type.ADD_LEARNER_NODE,
+                                learner.id(),
+                                MemberRecords.encodeLearner(learner, 1),
+                                0,
+                                0),
+                _ -> world.members().size() > known);
+        promote(learner.id());
+    }
+
+    private void promote(long id) {
         world.awaitLeader();
         repeat(
                 one -> one.services().cluster().memberPromote(id),

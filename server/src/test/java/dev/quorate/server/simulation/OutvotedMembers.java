@@ -209,7 +209,30 @@ final class OutvotedMembers implements AutoCloseable {
         operator.remove(old.host());
         wrong.remove(old.memberId());
         operator.write(world.dice(2) * 400);
-        operator.add();
+        add(1);
+    }
+
+    /** Sometimes follows a refusal: it keeps the leader's side, and replaces the other too. */
+    private void add(int count) {
+        int missing = count;
+        while (missing > 0) {
+            if (operator.tryAdd()) {
+                missing--;
+                continue;
+            } else if (world.dice(4) > 0) {
+                operator.addUnchecked();
+                missing--;
+                continue;
+            }
+            Set<Long> differing = subjects(world.awaitLeader(), ProblemCode.HASHES_DIFFER);
+            for (ServerProcess other : running()) {
+                if (differing.contains(other.memberId())) {
+                    operator.removeRunning(other.host());
+                    wrong.remove(other.memberId());
+                    missing++;
+                }
+            }
+        }
     }
 
     /** Waits until all members have caught up. Replaces those that wait because no verdict explains a difference. */
@@ -220,7 +243,7 @@ final class OutvotedMembers implements AutoCloseable {
             operator.remove(one);
             wrong.remove(one.id());
         }
-        waiting.forEach(one -> operator.add());
+        add(waiting.size());
         return world.awaitLeader();
     }
 

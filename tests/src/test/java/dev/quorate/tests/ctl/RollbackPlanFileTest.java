@@ -307,7 +307,7 @@ class RollbackPlanFileTest {
         }
         ok("del b/ --prefix");
         ok("rollback b/ --prefix --rev 404 --yes --plan " + plan());
-        ok("del b/1001 b/1399");
+        ok("del --range b/1001 b/1399");
 
         assertThat(ok("rollback --yes --undo " + plan())).contains("deleted 2;");
         assertThat(ok("rollback --yes --undo " + plan())).contains("already finished");

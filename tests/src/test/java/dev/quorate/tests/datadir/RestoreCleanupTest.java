@@ -145,6 +145,7 @@ class RestoreCleanupTest {
                     second.add(catchThrowable(SnapshotRestore.of(secondSnapshot, plain.resolve(secondData))
                             .storage("h2")
                             .token("second")
+                            .bumpRevision(0)
                             .walDir(plain.resolve("wal"))::run));
                 }
                 if (firstFails && operation.equals("move") && paths.get(0).endsWith("member")) {

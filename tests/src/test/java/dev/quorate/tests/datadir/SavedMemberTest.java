@@ -67,8 +67,7 @@ class SavedMemberTest {
 
             assertThat(FileTree.read(data()).entries()).as(state.name()).isEqualTo(before.entries());
             assertThat(names()).noneMatch(name -> name.startsWith("quorate-save-") || name.endsWith(".part"));
-            assertThat(lines.run(
-                            "quoratectl snapshot restore DIR/saved.db --data-dir DIR/restored --bump-revision 0", work))
+            assertThat(lines.run("etcdutl snapshot restore DIR/saved.db --data-dir DIR/restored", work))
                     .startsWith("0 ");
             try (RunningMember member = StoppedStates.start(config)) {
                 assertThat(StoppedStates.content(member.services()))
