@@ -21,7 +21,7 @@ final class TrainingCluster {
     private static final Path CERTIFICATE = Path.of("cert.pem");
     private static final Path KEY = Path.of("key.pem");
     private static final String FLAGS = "--storage=rocksdb --election-timeout=5000 --client-cert-auth"
-            + " --cert-file=cert.pem --key-file=key.pem --trusted-ca-file=cert.pem --peer-client-cert-auth"
+            + " --cert-file=cert.pem --key-file=key.pem --trusted-ca-file=cert.pem"
             + " --peer-cert-file=cert.pem --peer-key-file=key.pem --peer-trusted-ca-file=cert.pem";
     private static final String UNRECORDED = "-XX:TieredStopAtLevel=1 -Xmx256m";
 
