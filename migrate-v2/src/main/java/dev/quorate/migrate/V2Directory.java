@@ -28,7 +28,10 @@ record V2Directory(Path data, Path log) {
             throw new IllegalArgumentException(DataDir.keptMember(data) + " exists: the member was migrated before");
         }
         if (!Files.isDirectory(data.resolve("member"))) {
-            throw new IllegalArgumentException("data-dir " + data + " contains no member");
+            throw new IllegalArgumentException("data-dir " + data + " contains no member"
+                    + (Files.exists(DataDir.keptMember(data))
+                            ? "; to finish going back, rename member.v2 to member"
+                            : ""));
         }
         if (!Files.isDirectory(log)) {
             throw new IllegalArgumentException("wal-dir " + log + " does not exist");

@@ -15,6 +15,9 @@ import dev.quorate.ctl.text.Quoted;
 
 /** {@code del}: deletes keys. */
 final class DeleteCommand {
+    private static final String ONE_KEY =
+            "del takes one key: quote a key that contains spaces, or run del for each key";
+
     private static final long PAUSE_NANOS = 2_000_000_000;
 
     private DeleteCommand() {}
@@ -37,7 +40,9 @@ final class DeleteCommand {
     }
 
     static DeleteRangeRequest request(String program, Arguments arguments, Console console) {
-        if (arguments.count() == 0 || arguments.count() > 2) {
+        if (arguments.count() > 2 && OwnDefault.REJECT_SURPLUS_ARGUMENTS.appliesTo(program)) {
+            throw ExitException.badArguments(ONE_KEY);
+        } else if (arguments.count() == 0 || arguments.count() > 2) {
             throw ExitException.badArguments(
                     "del command needs one argument as key and an optional argument as range_end");
         }
@@ -45,9 +50,8 @@ final class DeleteCommand {
         DeleteRangeRequest request = new DeleteRangeRequest(Ranges.of(arguments), arguments.bool("prev-kv"));
         if (arguments.count() == 2 && !arguments.bool("range")) {
             if (OwnDefault.REJECT_SURPLUS_ARGUMENTS.appliesTo(program)) {
-                throw ExitException.badArguments("del takes one key: quote a key that contains spaces, or run del for"
-                        + " each key. To delete all keys from " + Quoted.of(arguments.bytes(0)) + " up to "
-                        + Quoted.of(arguments.bytes(1)) + ", add --range");
+                throw ExitException.badArguments(ONE_KEY + ". To delete all keys from " + Quoted.of(arguments.bytes(0))
+                        + " up to " + Quoted.of(arguments.bytes(1)) + ", add --range");
             }
             letUserInterrupt(arguments, console);
         }

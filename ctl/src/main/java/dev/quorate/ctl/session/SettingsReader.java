@@ -2,6 +2,7 @@
 package dev.quorate.ctl.session;
 
 import dev.quorate.api.discovery.ServiceEndpoint;
+import dev.quorate.api.platform.OwnDefault;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.client.RemoteSettings.Credentials;
 import dev.quorate.client.dns.SrvLookup;
@@ -78,6 +79,13 @@ final class SettingsReader {
         String token = arguments.text("auth-jwt-token");
         if (!token.isEmpty()) {
             return new Credentials("", "", token);
+        }
+        if (arguments.text("user").matches("[^:]+:")
+                && arguments.text("password").isEmpty()
+                && OwnDefault.REJECT_EMPTY_PASSWORD.appliesTo(arguments.program())) {
+            console.err()
+                    .println(
+                            "warning: the password is empty, so the user is not logged in; set one with \"user passwd\"");
         }
         return credentials(arguments.text("user"), arguments.text("password"), "Password: ", console);
     }

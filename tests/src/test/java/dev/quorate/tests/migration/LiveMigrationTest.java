@@ -150,7 +150,7 @@ class LiveMigrationTest {
     @Test
     void namesThePrefixAsTheWayIntoAStoreInUse() {
         target.member.client().put("/live/mode", "fast");
-        assertThat(refusal(source)).contains("its own --prefix");
+        assertThat(refusal(source)).contains("each with its --prefix");
         assertThat(copy("--prefix=/app")).contains("a live copy with their --prefix");
         assertThat(target.values("/")).containsKeys("/app/a", "/live/mode");
     }

@@ -81,12 +81,14 @@ record AccessRules(Set<String> origins, Set<String> hosts, Set<String> advertise
         }
         boolean own = ("https://" + host).equalsIgnoreCase(origin)
                 || (!secure && ("http://" + host).equalsIgnoreCase(origin));
-        return origin == null || own || allowedOrigin(origin) != null
-                ? null
-                : Page.error(
-                        FORBIDDEN,
-                        "the request comes from another web page. To let that page call the client"
-                                + " ports, set --cors=" + (origin.startsWith("http") ? withPort(origin) : "'*'"));
+        if (origin == null || own || allowedOrigin(origin) != null) {
+            return null;
+        }
+        String remedy = origin.startsWith("http")
+                ? "To let it call a client port, set --cors=" + withPort(origin)
+                : "Serve it over HTTP, and list its origin in --cors. Every web page can call a client port with --cors='*'";
+        return Page.error(
+                FORBIDDEN, "the request comes from another web page, which may call no metrics port. " + remedy);
     }
 
     private boolean isOwn(String name) {
