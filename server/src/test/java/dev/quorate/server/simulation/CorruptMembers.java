@@ -417,7 +417,9 @@ final class CorruptMembers implements AutoCloseable {
             right.remove(one.id());
         }
         for (int i = 0; i < old.size(); i++) {
-            operator.add();
+            if (!operator.tryAdd()) {
+                operator.addUnchecked();
+            }
             note(
                     "added "
                             + Long.toHexString(world.members()

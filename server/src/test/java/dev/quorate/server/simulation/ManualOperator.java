@@ -50,17 +50,20 @@ final class ManualOperator {
 
     /** Adds a learner, and promotes it. */
     void add() {
-        world.rules().require(tryAdd(), "no difference prevents the new member");
+        addUnless(_ -> false);
     }
 
     /** Like {@link #add}, but returns false if all members refuse, because their data differs. */
     boolean tryAdd() {
+        return addUnless(one -> one.member().replication().disagreement().isPresent());
+    }
+
+    private boolean addUnless(Predicate<ServerProcess> refuses) {
         int known = world.members().size();
         List<String> url = List.of("http://replacement" + ++urls + ":2380");
         repeat(
                 one -> one.services().cluster().memberAdd(url, true),
-                one -> world.members().size() > known
-                        || one.member().replication().disagreement().isPresent());
+                one -> world.members().size() > known || refuses.test(one));
         if (world.members().size() == known) {
             return false;
         }

@@ -146,7 +146,7 @@ class SkippedRevisionsIT {
         try (ClusterProcess cluster = new ClusterProcess(work, new LoopbackNetwork(), List.of())) {
             Member ours = cluster.createMember("ours", TestPrograms.quorate());
             Member etcd = cluster.createMember("etcd", TestPrograms.etcdProgramOrSkip("etcd"));
-            restore(TestPrograms.quorate().resolveSibling("../bin/quoratectl"), file, ours, cluster);
+            restore(TestPrograms.quorate().resolveSibling("etcdutl"), file, ours, cluster);
             restore(TestPrograms.etcdProgramOrSkip("etcdutl"), file, etcd, cluster);
             ours.process().awaitReady();
             etcd.process().awaitReady();

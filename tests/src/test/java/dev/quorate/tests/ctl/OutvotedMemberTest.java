@@ -14,6 +14,8 @@ import dev.quorate.tests.harness.CommandLines;
 import dev.quorate.tests.harness.Program;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -158,6 +160,34 @@ class OutvotedMemberTest extends EmbeddedNodes {
                 result -> result.err().contains("lift-verdict " + id));
         succeeds(odd.url, "lift-verdict " + id + dataDir(odd));
         assertThat(succeeds(odd.url, "recover" + dataDir(odd))).contains("continues the cluster from this instance");
+    }
+
+    @Test
+    void theAutopilotAddsNoMemberWhileARunningOneDiffers() {
+        outvote(true);
+        succeeds(good.url, "lift-verdict " + id + dataDir(good));
+        Conditions.await("the difference", () -> reports(good, "hashes.differ") && reports(third, "hashes.differ"));
+
+        Node learner = new Node("autopilot=true", "initial-cluster=" + initialCluster());
+        CompletableFuture<Node> joining =
+                CompletableFuture.supplyAsync(learner::launch, task -> new Thread(task).start());
+        Conditions.await(
+                "the pause",
+                () -> Stream.of(odd, good, third).anyMatch(node -> reports(node, "differs, and a new member could")));
+        assertThat(members()).isEqualTo(3);
+
+        odd.stop();
+        Conditions.await("the new member", () -> members() == 4);
+        joining.join();
+    }
+
+    private static boolean reports(Node node, String text) {
+        return node.member().client().services().problems().stream()
+                .anyMatch(problem -> problem.isCurrent() && problem.toString().contains(text));
+    }
+
+    private int members() {
+        return good.member().cluster().memberList(false).join().members().size();
     }
 
     @Test
