@@ -688,6 +688,21 @@ public final class Member {
         return state.membership();
     }
 
+    /** Returns the term in which this member manages the leases of a cluster of one; otherwise 0. */
+    public long soleTerm() {
+        return membership().members().size() == 1 ? replication().leaders().primaryTerm() : 0;
+    }
+
+    /** Returns the time that each lease has left, if this member manages the leases. */
+    public Map<Long, Long> remainingLeaseNanos() {
+        return state.lessor().remainingNanos(environment.clock().monotonicNanos());
+    }
+
+    /** Lets a lease expire after some time at the latest, unless it is renewed. */
+    public void shortenLease(long id, long nanos) {
+        state.lessor().shorten(id, environment.clock().monotonicNanos(), nanos);
+    }
+
     /** Returns the access to the log. Called after {@link #join}. */
     public Replication replication() {
         return set().replication;

@@ -309,16 +309,20 @@ public final class RunningMember implements AutoCloseable {
     /** Returns the progress of a member that was launched, also after it has closed. */
     @API(status = API.Status.INTERNAL)
     public Progress progress() {
-        Member member = Objects.requireNonNull(lifecycle.member());
+        Member member = member();
         return new Progress(member.settings().clusterId(), member.settings().memberId(), member.revision());
+    }
+
+    /** Returns the member, which must have been launched. */
+    @API(status = API.Status.INTERNAL)
+    public Member member() {
+        return Objects.requireNonNull(lifecycle.member());
     }
 
     /** Lets TTLs pass although this member restarts with its application, and returns this member. */
     @API(status = API.Status.INTERNAL)
     public RunningMember saveLeasesByDefault() {
-        var _ = lifecycle
-                .ready()
-                .thenRun(() -> Objects.requireNonNull(lifecycle.member()).saveLeasesByDefault());
+        var _ = lifecycle.ready().thenRun(() -> member().saveLeasesByDefault());
         return this;
     }
 

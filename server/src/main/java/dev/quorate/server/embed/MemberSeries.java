@@ -11,10 +11,12 @@ import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.runtime.StartWaits;
+import dev.quorate.server.runtime.SystemClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,11 +65,21 @@ final class MemberSeries implements AutoCloseable {
         RunningMember.Progress before = served;
         if (before == null) {
             directory = inDatabase ? null : directoryKey();
+            closedLeases(member).ifPresent(ClosedLeases::resume);
         } else if (now.revision() < before.revision() && !(hasAutopilot() && !now.isOfSameMember(before))) {
             throw new BootException("the store has lost writes: it has revision " + now.revision()
                     + ", but this application has used revision " + before.revision());
         }
         served = now;
+    }
+
+    /** Called before the application closes a member that was admitted, and has not failed. */
+    void beforeClose(RunningMember member) {
+        closedLeases(member).ifPresent(ClosedLeases::save);
+    }
+
+    private Optional<ClosedLeases> closedLeases(RunningMember member) {
+        return inDatabase ? Optional.empty() : Optional.of(new ClosedLeases(member.member(), new SystemClock()));
     }
 
     /** Called when a member that was admitted has closed. */

@@ -230,7 +230,11 @@ final class RestartingStore {
         if (former == null) {
             return;
         }
-        former.close();
+        try (former) {
+            if (attached && closed && failure == null) {
+                series.beforeClose(former);
+            }
+        }
         if (attached) {
             series.retire(former);
             backoffNanos = nanos.getAsLong() - attachedNanos >= STABLE_NANOS ? BACKOFF_NANOS_MIN : backoffNanos;
