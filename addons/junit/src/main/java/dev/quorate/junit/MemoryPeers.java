@@ -10,6 +10,7 @@ import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.raft.spi.PeerSettings;
 import dev.quorate.raft.spi.PeerTransport;
+import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.EnumSet;
@@ -221,6 +222,15 @@ final class MemoryPeers implements PeerTransport, PeerCalls {
                         failure instanceof TimeoutException
                                 ? new PeerCallException(Reason.UNKNOWN_OUTCOME, "timed out")
                                 : failure));
+    }
+
+    /** Answers a caller that belongs to no cluster yet. */
+    CompletableFuture<Answer> answer(String name, Bytes request) {
+        CompletableFuture<Bytes> body = new CompletableFuture<>();
+        if (!offer(inbox, () -> answer(name, request, body))) {
+            fail(body, Reason.UNREACHABLE, "the transport is closed");
+        }
+        return body.thenApply(bytes -> new Answer(clusterId, bytes));
     }
 
     private void answer(String name, Bytes request, CompletableFuture<Bytes> answer) {

@@ -97,7 +97,8 @@ class StartupWaitTest {
                 int index = i;
                 Process process = processes.get(i);
                 Conditions.await(() -> output(index).contains("has waited") || !process.isAlive());
-                assertThat(output(i)).contains("has waited 3 s for a majority of the members");
+                assertThat(output(i))
+                        .contains("has waited 3 s for an answer from http://127.0.0.1:" + silentPeer.getLocalPort());
                 process.destroy();
             }
             for (Process process : processes) {

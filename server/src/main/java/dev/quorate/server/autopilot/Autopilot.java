@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * The autopilot of one instance, from its start until its member stops.
  *
  * <pre>{@code
- * Autopilot autopilot = new Autopilot(config, ports, files, text -> {});
+ * Autopilot autopilot = new Autopilot(config, false, ports, files, text -> {});
  * for (CompletableFuture<?> wait = autopilot.advance(); wait != null; wait = autopilot.advance()) {
  *     wait.join();
  * }
@@ -97,10 +97,12 @@ public final class Autopilot implements MemberFeature {
     /**
      * Reads the record of the instance, or stores a random id in an empty directory.
      *
+     * @param embedded whether the library has opened the instance, so that each store of one member waits for all seeds
      * @param waitListener receives what the instance waits for, after each round of calls
      * @throws AutopilotException if the directory is damaged or belongs to another instance
      */
-    public Autopilot(MemberConfig config, Ports ports, SnapshotFiles files, Consumer<String> waitListener) {
+    public Autopilot(
+            MemberConfig config, boolean embedded, Ports ports, SnapshotFiles files, Consumer<String> waitListener) {
 
         self = new LocalInstance(config, ports.store());
         steps = new Steps(self, ports);
@@ -110,7 +112,7 @@ public final class Autopilot implements MemberFeature {
         copies = new Copies(self, steps, notices, ports.store());
         parts = new Parts(self, steps, copies, new SeedCalls(self, ports, notices), notices, ports);
         repair = new RepairSteps(self, steps, ports, files);
-        search = new ClusterSearch(parts, repair, files);
+        search = new ClusterSearch(parts, repair, files, embedded);
     }
 
     /**

@@ -19,6 +19,7 @@ import dev.quorate.server.backup.RestoreContext;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.DirectoryLock;
@@ -53,15 +54,17 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public final class AutopilotFeature implements MemberFeature {
     private final MemberConfig config;
+    private final boolean embedded;
     private final Adapters adapters;
     private final @Nullable SnapshotFormat format;
     private final BackupLocations locations;
     private final DirectoryLock lock;
     private volatile @Nullable Autopilot autopilot; // null until it has read the data directory
 
-    public AutopilotFeature(MemberConfig config, Adapters adapters, BackupLocations locations, DirectoryLock lock) {
+    public AutopilotFeature(LaunchSettings settings, Adapters adapters, BackupLocations locations, DirectoryLock lock) {
         this.lock = lock;
-        this.config = config;
+        config = settings.config();
+        embedded = settings.embedded();
         this.adapters = adapters;
         format = adapters.first(SnapshotFormat.class).orElse(null);
         if (format == null && config.cluster().autopilot().restores()) {
@@ -88,7 +91,8 @@ public final class AutopilotFeature implements MemberFeature {
                 new SecureRandom()::nextLong,
                 actions,
                 host.problems());
-        try (Autopilot starting = new Autopilot(config, ports, snapshotFiles(host, spool), host.waits()::setAwaited)) {
+        try (Autopilot starting =
+                new Autopilot(config, embedded, ports, snapshotFiles(host, spool), host.waits()::setAwaited)) {
             host.waits()
                     .setAwaited("the seeds "
                             + String.join(", ", config.seeds().members().keySet()));

@@ -111,6 +111,7 @@ final class ClusterSearch implements AutoCloseable {
     private final Autopilot.Ports ports;
     private final SeedFiles files;
     private final RepairSteps repair;
+    private final boolean embedded;
     private Phase phase = Phase.BEGIN;
     private CompletableFuture<Survey> answers = new CompletableFuture<>(); // of the last round
     private @Nullable PeerTransport port;
@@ -122,7 +123,8 @@ final class ClusterSearch implements AutoCloseable {
     private volatile @Nullable PendingRecovery recovery;
     private volatile LogEnd logEnd = LogEnd.UNREAD;
 
-    ClusterSearch(Autopilot.Parts parts, RepairSteps repair, Autopilot.SnapshotFiles files) {
+    ClusterSearch(Autopilot.Parts parts, RepairSteps repair, Autopilot.SnapshotFiles files, boolean embedded) {
+        this.embedded = embedded;
         this.parts = parts;
         self = parts.self();
         steps = parts.steps();
@@ -166,7 +168,9 @@ final class ClusterSearch implements AutoCloseable {
             beginRecovery(Trigger.FLAG);
         }
         if (self.stored() == null && !self.config().cluster().forceNew()) {
-            growth = Growth.begin(parts, files.hasFormat());
+            growth = Growth.begin(parts, files.hasFormat(), embedded);
+        } else if (embedded && recovery == null && self.stored() != null) {
+            growth = Growth.beginFromOneSeed(parts);
         }
         files.read(false);
         if (recovery != null || self.stored() == null || (isWaiting() && !self.hasMoved())) {

@@ -70,7 +70,9 @@ final class LocalInstance {
         growing = false;
     }
 
-    /** Returns whether a plain store waits for the seeds. Its record is in memory only, until it gets another one. */
+    /**
+     * Returns whether a store of one member waits for the seeds. The record of a plain store is then in memory only.
+     */
     boolean isGrowing() {
         return growing;
     }

@@ -209,6 +209,11 @@ final class Sentences {
                 + " away, and start all instances";
     }
 
+    static String earlierCopy(LocalInstance self, Collection<String> holders) {
+        return cannotGrow(self) + "it is an earlier copy of the cluster of " + String.join(" and ", holders)
+                + ". Nothing was changed; move this data dir away, and start this instance again";
+    }
+
     private static String cannotGrow(LocalInstance self) {
         return "data dir " + self.config().storage().dataDir() + " holds a store that has run alone. It cannot become"
                 + " a cluster, since ";

@@ -7,6 +7,7 @@ import dev.quorate.server.autopilot.AutopilotFeature;
 import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.backup.BackupFeature;
 import dev.quorate.server.backup.BackupLocations;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.feature.MemberFeature;
@@ -24,7 +25,8 @@ final class Features {
     private Features() {}
 
     /** Returns the features that the settings turn on, in the order in which they start. */
-    static List<MemberFeature> of(MemberConfig config, Adapters adapters, Carryover carryover) {
+    static List<MemberFeature> of(LaunchSettings settings, Adapters adapters, Carryover carryover) {
+        MemberConfig config = settings.config();
         List<MemberFeature> features = new ArrayList<>();
         String auditLog = config.service().auth().auditLog();
         boolean autopilotOn = config.cluster().autopilot().enabled();
@@ -37,7 +39,7 @@ final class Features {
         // It holds no resources until its first request.
         BackupLocations locations = autopilotOn || backupsOn ? new BackupLocations(config, adapters) : null;
         if (locations != null && autopilotOn && StorageEngines.isDurable(config, adapters)) {
-            AutopilotFeature autopilot = new AutopilotFeature(config, adapters, locations, carryover.lock());
+            AutopilotFeature autopilot = new AutopilotFeature(settings, adapters, locations, carryover.lock());
             features.add(autopilot);
             keptData = autopilot::describeCopies;
             lineage = autopilot::lineage;

@@ -153,8 +153,12 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
      * hash of the initial member ids, and a later member stays listed as a member or as removed.
      */
     public boolean hasAlwaysBeenAlone() {
-        return clusterId == MemberIds.ofCluster(List.of(memberId))
-                && applied >= log.snapshot().index() // otherwise the rows are incomplete
+        return clusterId == MemberIds.ofCluster(List.of(memberId)) && knowsNoPeer();
+    }
+
+    /** Returns whether the log and the store name no other member, not even a removed one. */
+    public boolean knowsNoPeer() {
+        return applied >= log.snapshot().index() // otherwise the rows are incomplete
                 && rows.removed().isEmpty()
                 && peerUrls().keySet().equals(Set.of(memberId))
                 && changesUpTo(lastIndex()).stream().allMatch(change -> change.nodeId() == memberId);

@@ -4,7 +4,10 @@ package dev.quorate.server.simulation;
 import static dev.quorate.server.simulation.AutopilotSimulation.ELECTION_MILLIS;
 
 import dev.quorate.api.text.FailureText;
+import dev.quorate.membership.MemberIds;
 import dev.quorate.raft.simulation.SimulatedDisk;
+import dev.quorate.server.config.ClusterConfig;
+import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import dev.quorate.server.simulation.InstanceDirectory.Data;
 import java.util.ArrayList;
@@ -65,6 +68,51 @@ final class AutopilotGrowth {
         return true;
     }
 
+    /** Each instance has run alone under its own name, and then all get one list. */
+    void giveNamedStoresOneList() {
+        pods.forEach(this::usePlain);
+        rivals.addAll(pods);
+        holder.startMillis = 0;
+        world.pause(10);
+        pods.forEach(pod -> pod.startMillis = world.millis() + world.dice(10 * ELECTION_MILLIS));
+        disturb();
+        world.awaitUnderLoad("each start beside other data fails", () -> refused.containsAll(pods));
+    }
+
+    /** The only seed grows into a cluster, and after an outage starts first, on its copy from before. */
+    void startCopyOfTheOnlySeed() {
+        List<Pod> others = pods.stream().filter(pod -> pod != holder).toList();
+        pods.removeAll(others);
+        holder.seeds = InitialCluster.parse(holder.name + "=" + holder.url);
+        holder.startMillis = 0;
+        awaitCluster();
+        world.stop(holder);
+        InstanceDirectory stale = copyOf(holder, holder);
+        stale.record = holder.directory.record;
+
+        pods.addAll(others);
+        holder.seeds = world.seeds;
+        startWithout(others);
+        awaitCluster();
+
+        pods.forEach(world::stop);
+        holder.directory.data = stale.data;
+        holder.directory.record = stale.record;
+        rivals.add(holder);
+        startWithout(others);
+        world.awaitUnderLoad("each start beside other data fails", () -> refused.contains(holder));
+        rules.require(refused.stream().allMatch(holder::equals), "no copy stops a member");
+    }
+
+    private void startWithout(List<Pod> others) {
+        holder.startMillis = 0;
+        world.pause(10);
+        InstanceProcess waiting = Objects.requireNonNull(holder.process);
+        rules.require(waiting.node == null, GrowthRules.WAITS, waiting);
+        rules.require(others.stream().allMatch(pod -> waiting.reports(pod.name)), "it names the silent seeds");
+        others.forEach(pod -> pod.startMillis = world.millis() + world.dice(10 * ELECTION_MILLIS));
+    }
+
     private void addRival(Pod pod) {
         rivals.add(pod);
         if (world.dice(2) == 0) {
@@ -80,7 +128,10 @@ final class AutopilotGrowth {
     private void usePlain(Pod pod) {
         world.kill(pod);
         if (pod.directory.data == null) {
-            pod.directory.data = world.newData(GrowthRules.MEMBER_ID, GrowthRules.CLUSTER_ID);
+            long id = world.embedded
+                    ? MemberIds.ofMember(List.of(pod.url), ClusterConfig.DEFAULTS.token())
+                    : GrowthRules.MEMBER_ID;
+            pod.directory.data = world.newData(id, MemberIds.ofCluster(List.of(id)));
         }
         ClusterHistory history = rules.growth.select(pod.directory);
         int writes = history.confirmed.size() + 1 + world.dice(30);

@@ -39,6 +39,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -137,6 +138,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
     final AutopilotFaults faults;
     final AutopilotOperator operator;
     InitialCluster seeds; // of the next pod
+    boolean embedded;
     private final Random random;
     private final Tally<Kind> counts = new Tally<>(Kind.class);
     private final List<Planned> planned = new ArrayList<>();
@@ -188,7 +190,9 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
                 .withConsensus(consensus ->
                         consensus.withHeartbeatMillis(ELECTION_MILLIS / 10).withElectionMillis(ELECTION_MILLIS))
                 .withService(service -> service.withQuotaBytes(-1));
-        if (pod.plain) {
+        if (pod.plain && embedded) { // with a name and a peer URL of its own
+            return plain.withName(pod.name).withPeers(peers -> peers.withAdvertiseUrls(List.of(pod.url)));
+        } else if (pod.plain) {
             return plain;
         }
         AutopilotConfig autopilot =
@@ -473,6 +477,18 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
             planned.clear();
             checkAllWrites();
         }
+    }
+
+    /** Runs a scenario of embedded instances in place of {@link #run}. */
+    void runEmbedded(Consumer<AutopilotGrowth> scenario) {
+        embedded = true;
+        quiet = true;
+        pods.clear();
+        seeds = InitialCluster.parse("app-0=http://app-0:2380,app-1=http://app-1:2380,app-2=http://app-2:2380");
+        seeds.members().forEach((name, urls) -> network.route(addPod(name, urls.get(0))));
+        pods.forEach(this::stop);
+        growth = new AutopilotGrowth(this);
+        scenario.accept(growth);
     }
 
     void endFaults() {

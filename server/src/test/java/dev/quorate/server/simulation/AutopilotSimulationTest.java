@@ -55,6 +55,28 @@ final class AutopilotSimulationTest {
         withThreeSeeds(AutopilotChanges::passReadFaultOfOnlySeed);
     }
 
+    @Test
+    @Tag("slow")
+    void namedStoresOfEmbeddedInstancesDoNotServeUnderOneList() {
+        embedded(AutopilotGrowth::giveNamedStoresOneList);
+    }
+
+    @Test
+    @Tag("slow")
+    void anEarlierCopyOfAnEmbeddedSeedDoesNotServe() {
+        embedded(AutopilotGrowth::startCopyOfTheOnlySeed);
+    }
+
+    private static void embedded(Consumer<AutopilotGrowth> scenario) {
+        for (int i = 0; i < SEEDS; i++) {
+            try (AutopilotSimulation simulation = new AutopilotSimulation(TestSeed.VALUE + i)) {
+                assertThatCode(() -> simulation.runEmbedded(scenario))
+                        .as("seed %d", TestSeed.VALUE + i)
+                        .doesNotThrowAnyException();
+            }
+        }
+    }
+
     private static void withThreeSeeds(Consumer<AutopilotChanges> scenario) {
         for (int i = 0; i < SEEDS; i++) {
             try (AutopilotSimulation simulation = new AutopilotSimulation(TestSeed.VALUE + i)) {

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** Rules 13 to 15 of the autopilot (ADR 0041), for a plain store that becomes a cluster. No map here is iterated. */
@@ -37,10 +38,11 @@ final class GrowthRules {
 
     /** All plain stores have the same ids. From now on, these mean the store in this directory. */
     ClusterHistory select(InstanceDirectory directory) {
+        Data data = Objects.requireNonNull(directory.data);
         Member self = new Member(
-                MEMBER_ID, MemberConfig.DEFAULTS.name(), PeerConfig.DEFAULTS.advertiseUrls(), List.of(), false);
+                data.memberId(), MemberConfig.DEFAULTS.name(), PeerConfig.DEFAULTS.advertiseUrls(), List.of(), false);
         ClusterHistory history =
-                histories.computeIfAbsent(directory, none -> new ClusterHistory(0, CLUSTER_ID, List.of(self)));
+                histories.computeIfAbsent(directory, none -> new ClusterHistory(0, data.clusterId(), List.of(self)));
         rules.assignIds(directory, history);
         return history;
     }

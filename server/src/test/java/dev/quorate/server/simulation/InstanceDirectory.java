@@ -2,6 +2,7 @@
 package dev.quorate.server.simulation;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.membership.MemberIds;
 import dev.quorate.raft.simulation.SimulatedDisk;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.server.autopilot.state.Instance;
@@ -78,7 +79,7 @@ final class InstanceDirectory {
 
     /** Returns whether it has a store that has never run with the autopilot. */
     boolean isPlain() {
-        return data != null && data.clusterId() == GrowthRules.CLUSTER_ID;
+        return data != null && data.clusterId() == MemberIds.ofCluster(List.of(data.memberId()));
     }
 
     boolean isMarked() {

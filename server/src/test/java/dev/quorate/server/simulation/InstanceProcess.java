@@ -145,7 +145,7 @@ final class InstanceProcess extends SimulatedProcess {
                 world::nextLong,
                 new Actions(Metrics.NONE, null),
                 problems);
-        Autopilot autopilot = new Autopilot(config, ports, files, text -> awaited = text);
+        Autopilot autopilot = new Autopilot(config, world.embedded, ports, files, text -> awaited = text);
         rules.opened(this);
         pilot = autopilot;
         timer.scheduleWithFixedDelay(

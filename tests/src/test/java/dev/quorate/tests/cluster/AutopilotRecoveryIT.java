@@ -233,15 +233,13 @@ class AutopilotRecoveryIT extends AutopilotInstances {
     }
 
     @Test
-    void reportsARestoreBesideAQuorum() throws Exception {
+    void refusesARestoreBesideAQuorum() throws Exception {
         Map<String, EmbeddedMember> members = startAll(SEEDS);
         save(of(members, "a"), work.resolve("backup.db"));
         of(members, "a").close();
         moveAway("a");
         restoreFirstSeed(work.resolve("backup.db"));
-        start("a");
-        awaitLog("from that of a (");
-        awaitLog("from that of b (");
+        assertThatThrownBy(instance("a")::start).hasMessageContainingAll("there is data at", "cannot be merged");
     }
 
     @Test
@@ -266,8 +264,12 @@ class AutopilotRecoveryIT extends AutopilotInstances {
         moveAway("a");
         moveAway("b");
 
+        Path removed = Files.move(work.resolve("c"), work.resolve("removed")); // the store does not grow beside it
         restoreFirstSeed(backup);
-        startAll(SEEDS);
+        of(startAll(SEEDS), "c").close();
+        moveAway("c");
+        Files.move(removed, work.resolve("c"));
+        start("c");
         awaitLog("is kept, since it may have writes");
     }
 

@@ -87,8 +87,12 @@ class EmbeddedGrowthGuideTest {
             alone.put("greeting", "hello");
         }
         String without = urls.get(2).replace("autopilot=true&", "");
+        List<CompletableFuture<Quorate>> others = Stream.of("b", "c")
+                .map(name -> CompletableFuture.supplyAsync(() -> open(without, name), task -> new Thread(task).start()))
+                .toList();
         try (Quorate first = open(without, "a")) {
-            assertThatThrownBy(() -> open(without, "b")).hasMessageContaining("start all with autopilot=true");
+            others.forEach(
+                    other -> assertThatThrownBy(other::join).hasMessageContaining("start all with autopilot=true"));
             first.put("greeting", "again");
         }
 

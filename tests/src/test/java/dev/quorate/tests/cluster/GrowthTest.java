@@ -183,7 +183,6 @@ class GrowthTest extends AutopilotInstances {
                 .hasMessageContaining("default is not in initial-cluster");
     }
 
-    /** Such a store is a member as it is, so it starts while a seed is absent. */
     @Test
     void asksTheSeedsEvenIfItKeepsItsNameAndPeerUrl() throws Exception {
         seeds = List.of("default", "b");
@@ -195,7 +194,12 @@ class GrowthTest extends AutopilotInstances {
         assertThatThrownBy(instance("default")::start).hasMessageContaining("there is data at b too");
         assertThatThrownBy(rival::get).hasMessageContaining("there is data at default too");
 
-        assertContinues(start("default").get(), "default");
+        Files.move(work.resolve("b"), work.resolve("unwanted"));
+        Future<EmbeddedMember> holder = start("default");
+        awaitLog("b does not answer");
+        assertThat(record("default")).doesNotExist();
+        start("b").get();
+        assertContinues(holder.get(), "default");
     }
 
     /** A paused process accepts connections. It may hold a store, which serves again when it resumes. */
@@ -217,6 +221,7 @@ class GrowthTest extends AutopilotInstances {
             }
             awaitLog("b does not answer");
         }
+        start("b").get();
 
         assertContinues(holder.get(), "default");
     }

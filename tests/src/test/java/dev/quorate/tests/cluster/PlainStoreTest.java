@@ -16,10 +16,6 @@ import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.embed.Snapshots;
 import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,24 +57,44 @@ class PlainStoreTest {
     void newInstancesYieldToAPlainStoreWhetherTheyStartBeforeOrAfterIt(String name) {
         transport = name;
         runAlone("a");
-        EmbeddedMember early = launch("b");
+        List<EmbeddedMember> early = List.of(launch("b"), launch("c"));
         EmbeddedMember a = start(builder("a"));
 
-        assertThat(early.failure().toCompletableFuture().join())
-                .isInstanceOf(BootException.class)
-                .hasMessageContainingAll("b in data dir", "a at " + urls.get("a"), "autopilot=true");
+        for (EmbeddedMember each : early) {
+            assertThat(each.failure().toCompletableFuture().join())
+                    .isInstanceOf(BootException.class)
+                    .hasMessageContainingAll(
+                            "would bootstrap a second store", "a at " + urls.get("a"), "autopilot=true");
+            each.close();
+        }
         assertThatThrownBy(() -> start(builder("c")))
                 .isInstanceOf(BootException.class)
                 .hasMessageContainingAll("c in data dir", "a at " + urls.get("a"), "autopilot=true");
-        assertThat(work.resolve("c").resolve("member")).doesNotExist();
         assertThat(a.client().get("owner").map(Entry::text)).contains("a");
     }
 
     @Test
-    void aPlainStoreYieldsToARunningClusterAndStillOpensAlone() throws IOException {
-        runAlone("a");
+    void noClusterFormsWithoutAnInstanceThatMayServeWithoutAPort() {
+        launch("c");
+        assertThatThrownBy(() -> start(builder("b"), Duration.ofSeconds(4)))
+                .hasMessageContaining("an answer from " + urls.get("a"));
+    }
+
+    /** Leaves b and c running, and a without a directory. */
+    private EmbeddedMember formCluster() {
+        EmbeddedMember a = launch("a");
         EmbeddedMember b = launch("b");
-        CompletableFuture.allOf(b.ready(), launch("c").ready()).join();
+        CompletableFuture.allOf(a.ready(), b.ready(), launch("c").ready()).join();
+        a.close();
+        assertThat(work.resolve("a").toFile().renameTo(work.resolve("former").toFile()))
+                .isTrue();
+        return b;
+    }
+
+    @Test
+    void aPlainStoreYieldsToARunningClusterAndStillOpensAlone() throws IOException {
+        EmbeddedMember b = formCluster();
+        runAlone("a");
 
         assertThatThrownBy(() -> start(builder("a")))
                 .isInstanceOf(BootException.class)
@@ -88,6 +104,7 @@ class PlainStoreTest {
             assertThat(alone.get("owner").map(Entry::text)).contains("a");
         }
         Files.move(work.resolve("a"), work.resolve("away"));
+        Files.move(work.resolve("former"), work.resolve("a"));
         assertThat(start(builder("a")).client().get("still")).isPresent();
     }
 
@@ -105,39 +122,25 @@ class PlainStoreTest {
     }
 
     @Test
-    void aPlainStoreYieldsToAnotherOneWithTheSameIds() {
+    void aStoreThatHasRunUnderItsOwnNameYieldsToAnotherOne() {
+        urls.remove("c");
         runAlone("a");
-        runAlone("b");
-        EmbeddedMember a = start(builder("a"));
+        start(builder("b").initialCluster("b=" + urls.get("b")).settings(Map.of("autopilot", "true")))
+                .close();
+        EmbeddedMember a = launch("a");
 
-        assertThatThrownBy(() -> start(builder("b")))
-                .hasMessageContainingAll("b in data dir", "a at " + urls.get("a") + " holds another store");
-        assertThat(a.client().put("still", "running")).isPositive();
-    }
-
-    @Test
-    void aPlainStoreDoesNotServeWhileAListedPeerHangs() throws IOException {
-        runAlone("a");
-        EmbeddedMember a;
-        int port = URI.create(urls.getOrDefault("b", "")).getPort();
-        try (ServerSocket hung = new ServerSocket(port, 8, InetAddress.getLoopbackAddress())) {
-            hung.setSoTimeout(60_000);
-            a = launch("a");
-            try (Socket first = hung.accept();
-                    Socket retry = hung.accept()) {
-                assertThat(retry.getPort()).isNotEqualTo(first.getPort());
-                assertThat(a.ready()).isNotDone();
-            }
-        }
-        a.ready().join();
+        assertThatThrownBy(() ->
+                        CompletableFuture.anyOf(launch("b").ready(), a.ready()).join())
+                .hasMessageContainingAll("has run alone", "holds another store");
     }
 
     @Test
     void twoRunningStoresKeepServingAndBothReportTheOther() {
-        EmbeddedMember b = launch("b");
-        EmbeddedMember c = launch("c");
-        CompletableFuture.allOf(b.ready(), c.ready()).join();
-        start(builder("a").initialCluster("a=" + urls.get("a"))).close();
+        EmbeddedMember b = formCluster();
+        try (EmbeddedMember alone = start(builder("a").initialCluster("a=" + urls.get("a")))) {
+            Cluster cluster = alone.client().services().cluster();
+            cluster.memberAdd(List.of(url()), true).join(); // so it is no longer a store of one member
+        }
         EmbeddedMember a = start(builder("a"));
 
         Conditions.await(
@@ -149,10 +152,10 @@ class PlainStoreTest {
     }
 
     @Test
-    void aPlainStoreWithTheFullListCanStillAddMembersByHand() {
+    void aPlainStoreCanStillAddMembersByHand() {
         urls.remove("c");
         runAlone("a");
-        EmbeddedMember a = start(builder("a"));
+        EmbeddedMember a = start(builder("a").initialCluster("a=" + urls.get("a")));
         Cluster cluster = a.client().services().cluster();
         long id = cluster.memberList(true).join().members().get(0).id();
         cluster.memberUpdate(id, List.of(urls.getOrDefault("a", ""))).join();

@@ -58,7 +58,7 @@ class TornFirstWriteTest extends AutopilotInstances {
         return keep(instance(name, changes).launch());
     }
 
-    /** Of three members, one stays down. */
+    /** Of three members, one has never started. */
     @ParameterizedTest
     @CsvSource({"1,0", "1,1", "1,2", "3,0", "3,1", "3,2", "3,3", "3,4", "3,5", "3,6"})
     void formsTheWholeCluster(int size, int records) throws Exception {
@@ -68,7 +68,7 @@ class TornFirstWriteTest extends AutopilotInstances {
             cutAfter(records, name);
         }
 
-        List<EmbeddedMember> members = majority.stream().map(this::launch).toList();
+        List<EmbeddedMember> members = seeds.stream().map(this::launch).toList();
 
         for (EmbeddedMember member : members) {
             member.ready().get(15, TimeUnit.SECONDS);

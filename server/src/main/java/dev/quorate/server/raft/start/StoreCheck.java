@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.raft.start;
 
+import dev.quorate.server.raft.start.StoreClaim.Kind;
 import dev.quorate.server.raft.start.StoreClaim.Reaction;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -14,29 +13,22 @@ import java.util.TreeSet;
  *
  * <p>Each instance listens before it asks, so of two instances at least one reaches the other. If a plain store reaches
  * an empty instance, the latter discards what it has learned so far, and asks again.
+ *
+ * <p>An embedded instance needs an answer from each URL, because an absent instance may serve a store without a peer
+ * port. Only if its cluster has already formed does it join without the others.
  */
 final class StoreCheck {
-    /** After so many failures in a row, a host counts as down: a new cluster needs only a majority. */
-    static final int ATTEMPTS = 3;
-
-    /** Why a URL has given no answer. */
-    enum Silence {
-        /** The connection was refused, or no store is there. A server takes any silence for this. */
-        ABSENT,
-        /** Connecting has timed out, or the connection was lost. */
-        UNREACHABLE,
-        /** A process has accepted the call, but has not answered in time. */
-        STALLED
-    }
 
     private final List<String> urls;
     private final Set<String> pending = new TreeSet<>();
-    private final Map<String, Integer> failures = new HashMap<>();
+    private final boolean needsAll;
     private StoreClaim own;
     private int round;
     private boolean yielded;
+    private boolean formed;
 
-    StoreCheck(StoreClaim own, List<String> urls) {
+    StoreCheck(StoreClaim own, List<String> urls, boolean needsAll) {
+        this.needsAll = needsAll;
         this.own = own;
         this.urls = urls;
         pending.addAll(urls);
@@ -68,23 +60,18 @@ final class StoreCheck {
 
     Reaction answered(String url, int askedIn, StoreClaim answer) {
         Reaction reaction = judge(answer);
-        failures.remove(url);
-        settle(url, askedIn, reaction == Reaction.IGNORE);
+        settle(url, askedIn, reaction == Reaction.IGNORE && !(needsAll && own.isBeside(answer)));
         return reaction;
     }
 
-    void unanswered(String url, int askedIn, Silence silence) {
-        if (silence == Silence.UNREACHABLE) {
-            settle(url, askedIn, failures.merge(url, 1, Integer::sum) >= ATTEMPTS);
-        } else {
-            failures.remove(url);
-            settle(url, askedIn, silence == Silence.ABSENT);
-        }
+    /** @param hasOtherUrl whether the same instance answers at another URL */
+    void unanswered(String url, int askedIn, boolean hasOtherUrl) {
+        settle(url, askedIn, !needsAll || hasOtherUrl);
     }
 
     /** Returns whether this instance may serve. After that it never yields. */
     boolean tryServe() {
-        if (!yielded && pending.isEmpty()) {
+        if (!yielded && (pending.isEmpty() || formed)) {
             own = own.serving();
         }
         return own.serves();
@@ -92,6 +79,7 @@ final class StoreCheck {
 
     private Reaction judge(StoreClaim other) {
         Reaction reaction = own.against(other);
+        formed |= needsAll && own.kind() == Kind.EMPTY && other.kind() == Kind.MEMBER && !own.isBeside(other);
         yielded |= reaction == Reaction.YIELD;
         return reaction;
     }

@@ -19,7 +19,7 @@ record StoreClaim(Kind kind, long clusterId, long memberId, long startId, String
     enum Kind {
         /** Has no data, and is about to bootstrap a cluster. */
         EMPTY,
-        /** Has a plain store, and is still asking whether it may serve. */
+        /** Has a plain store, or is embedded and has always been alone. It is still asking whether it may serve. */
         STARTING_PLAIN,
         /** Has a plain store, and does not yield any more. */
         PLAIN,
@@ -65,6 +65,11 @@ record StoreClaim(Kind kind, long clusterId, long memberId, long startId, String
                         ? Reaction.REPORT
                         : Reaction.IGNORE;
         };
+    }
+
+    /** Returns whether another instance serves a cluster of its own. */
+    boolean isBeside(StoreClaim other) {
+        return other.serves() && other.clusterId != clusterId;
     }
 
     boolean serves() {

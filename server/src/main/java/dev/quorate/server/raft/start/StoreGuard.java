@@ -22,7 +22,6 @@ import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.raft.MemberAssembly;
-import dev.quorate.server.raft.start.StoreCheck.Silence;
 import dev.quorate.server.raft.start.StoreClaim.Kind;
 import dev.quorate.server.raft.start.StoreClaim.Reaction;
 import dev.quorate.server.runtime.Environment;
@@ -45,9 +44,9 @@ import org.slf4j.Logger;
  * Every member answers. Only members without the autopilot ask, because the autopilot has its own calls.
  * {@link StoreCheck} decides. Thread-safe.
  *
- * <p>An embedded member asks for as long as it runs, and its startup waits for a peer that hangs. A server stays close
- * to etcd: it asks only if it is about to bootstrap or has a plain store, and only until it serves. It takes a peer
- * that has not answered within one timeout for absent.
+ * <p>An embedded member asks for as long as it runs, and its startup waits for all peers. A server stays close to etcd:
+ * it asks only if it is about to bootstrap or has a plain store, and only until it serves. It takes a peer that has not
+ * answered within one timeout for absent.
  */
 final class StoreGuard implements AutoCloseable, ProblemList.Journal {
     /** The request and the response are a {@link StoreClaim}. Every member of Quorate answers any request. */
@@ -70,6 +69,7 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
     private final Map<String, CompletableFuture<Answer>> calls = new ConcurrentHashMap<>(); // the latest, by URL
     private final StoreCheck check; // guarded by this, like the following fields
     private final Map<String, Long> otherStores = new HashMap<>(); // when each was last seen, by name
+    private final Map<String, StoreClaim> answers = new HashMap<>(); // the latest, by URL
     private boolean admitted;
     private volatile boolean closed;
 
@@ -90,7 +90,9 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
                         .filter(url -> !config.peers().advertiseUrls().contains(url))
                         .distinct()
                         .toList();
-        Kind kind = listed.isEmpty() || config.cluster().forceNew() ? Kind.MEMBER : kindOf(stored, founders);
+        Kind kind = listed.isEmpty() || config.cluster().forceNew()
+                ? Kind.MEMBER
+                : kindOf(stored, founders, settings.embedded());
         StoreClaim own = claim(config, kind, stored.identity());
         boolean listens = !config.peers().listenUrls().isEmpty();
         if (settings.embedded() && !listens && kind == Kind.STARTING_PLAIN) { // the others could not find it
@@ -100,18 +102,25 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
                     + " autopilot=true. To keep it apart, remove initial-cluster");
         }
         urls = listens && (settings.embedded() || !own.serves()) ? listed : List.of();
-        check = new StoreCheck(urls.isEmpty() ? own.serving() : own, urls);
+        check = new StoreCheck(urls.isEmpty() ? own.serving() : own, urls, settings.embedded());
     }
 
-    private static Kind kindOf(StoredMember stored, Set<Long> founders) {
+    private static Kind kindOf(StoredMember stored, Set<Long> founders, boolean embedded) {
         WalContent log = stored.content();
         if (founders.size() > 1) {
             return Kind.EMPTY;
         }
-        boolean plain = log != null
-                && log.clusterId() == MemberIds.ofCluster(List.of(log.memberId()))
-                && log.snapshot().term() != 1 // only a restore writes a snapshot before the first election
-                && stored.survivorLog(log).isPlain();
+        if (log == null) {
+            return Kind.MEMBER;
+        }
+        boolean foundedAlone = log.clusterId() == MemberIds.ofCluster(List.of(log.memberId()));
+        // Only a restore writes a snapshot before the first election. A torn first write can lack the other founders.
+        boolean plain = embedded
+                ? (foundedAlone || log.state().term() > 1)
+                        && stored.survivorLog(log).knowsNoPeer()
+                : foundedAlone
+                        && log.snapshot().term() != 1
+                        && stored.survivorLog(log).isPlain();
         return plain ? Kind.STARTING_PLAIN : Kind.MEMBER;
     }
 
@@ -193,8 +202,18 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
     }
 
     private synchronized String awaited() {
-        List<String> pending = admitted ? check.pending() : List.of();
-        return pending.isEmpty() ? "" : "an answer from " + String.join(" and ", pending) + " on which store is there";
+        List<String> pending = admitted || settings.embedded() ? check.pending() : List.of();
+        List<String> named = pending.stream()
+                .map(url -> answers.containsKey(url) && check.own().isBeside(answers.get(url))
+                        ? url + " (it belongs to another cluster)"
+                        : url)
+                .toList();
+        return pending.isEmpty()
+                ? ""
+                : "an answer from " + String.join(" and ", named) + " on which store is there"
+                        + (settings.embedded()
+                                ? ". Start all instances of initial-cluster, with the same list and token"
+                                : "");
     }
 
     private synchronized StoreClaim own() {
@@ -225,17 +244,18 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
     private void ask(String url) {
         StoreClaim own;
         int round;
+        boolean waits;
         synchronized (this) {
             own = check.own();
             round = check.round();
+            waits = answers.containsKey(url) && !answers.get(url).serves(); // it may be unable to call this member
         }
         if (own.serves() && !settings.embedded()) {
             return;
-        } else if (own.serves() && isConnected(url)) {
+        } else if (own.serves() && !waits && isConnected(url)) {
             askAfter(SERVING_MILLIS, url);
             return;
         }
-        long began = environment.clock().monotonicNanos();
         CompletableFuture<StoreClaim> claim = CompletableFuture.completedFuture(own.encode())
                 .thenCompose(request -> call(url, CALL, request))
                 .thenApply(answer -> StoreClaim.decode(answer.body()))
@@ -244,7 +264,7 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
                         task -> later(0, task)); // a call must not begin on the thread of another one
         // A transport may grant the timeout to the connection and to each call.
         var _ = (settings.embedded() ? claim : claim.orTimeout(TIMEOUT_NANOS, TimeUnit.NANOSECONDS))
-                .whenComplete((answer, failure) -> later(0, () -> finish(url, round, began, answer, failure)));
+                .whenComplete((answer, failure) -> later(0, () -> finish(url, round, answer)));
     }
 
     private CompletableFuture<StoreClaim> askForMembers(String url) {
@@ -267,24 +287,19 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
         return call;
     }
 
-    private synchronized void finish(
-            String url, int round, long began, @Nullable StoreClaim answer, @Nullable Throwable failure) {
+    private synchronized void finish(String url, int round, @Nullable StoreClaim answer) {
         if (answer != null) {
+            answers.put(url, answer);
             act(check.answered(url, round, answer), answer);
         } else {
-            boolean timedOut = environment.clock().monotonicNanos() - began > TIMEOUT_NANOS * 9 / 10;
-            check.unanswered(url, round, settings.embedded() ? silenceOf(reasonOf(failure), timedOut) : Silence.ABSENT);
+            answers.remove(url);
+            boolean hasOtherUrl = settings.config().seeds().members().values().stream()
+                    .anyMatch(same -> same.contains(url) && same.stream().anyMatch(answers::containsKey));
+            check.unanswered(url, round, hasOtherUrl);
         }
         boolean starting = !check.own().serves();
         maybeServe();
         askAfter(starting ? STARTING_MILLIS : SERVING_MILLIS, url);
-    }
-
-    private static Silence silenceOf(@Nullable Reason reason, boolean timedOut) {
-        if (reason == Reason.UNKNOWN_OUTCOME) {
-            return timedOut ? Silence.STALLED : Silence.UNREACHABLE;
-        }
-        return timedOut || reason == null ? Silence.UNREACHABLE : Silence.ABSENT;
     }
 
     private static boolean isRejection(Throwable failure) {

@@ -3,7 +3,6 @@ package dev.quorate.server.raft.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.server.raft.start.StoreCheck.Silence;
 import dev.quorate.server.raft.start.StoreClaim.Kind;
 import dev.quorate.server.raft.start.StoreClaim.Reaction;
 import java.util.ArrayList;
@@ -20,7 +19,8 @@ import org.junit.jupiter.api.Test;
  * Instances with one list start, pause and are killed in any order, and their calls are delayed and time out. Their
  * directories are empty, plain stores, copies of each other or members of one cluster. The promise: no instance without
  * data and no plain store begins to serve while another store serves under the list, if one of the two is plain. A
- * member of a cluster starts without asking, so it counts only if it has started first.
+ * member of a cluster starts without asking, so it counts only if it has started first. Embedded instances also begin
+ * no store beside one that serves without a peer port.
  */
 class StoreCheckModelTest {
     private static final long PLAIN_ID = 0x8e9e05c52164694dL;
@@ -43,17 +43,13 @@ class StoreCheckModelTest {
     }
 
     @Test
-    void aRefusedConnectionIsAnAnswerButATimeoutIsRetried() {
-        StoreCheck refused = new StoreCheck(new StoreClaim(Kind.EMPTY, 1, 1, 1, "b"), List.of("a"));
-        refused.unanswered("a", refused.round(), Silence.ABSENT);
-        assertThat(refused.tryServe()).isTrue();
-
-        StoreCheck unreachable = new StoreCheck(new StoreClaim(Kind.EMPTY, 1, 1, 1, "b"), List.of("a"));
-        for (int attempt = 0; attempt < StoreCheck.ATTEMPTS; attempt++) {
-            assertThat(unreachable.tryServe()).isFalse();
-            unreachable.unanswered("a", unreachable.round(), Silence.UNREACHABLE);
-        }
-        assertThat(unreachable.tryServe()).as("a host that is down").isTrue();
+    void anEmbeddedInstanceJoinsOnlyItsOwnClusterWithoutAllAnswers() {
+        StoreCheck check = new StoreCheck(new StoreClaim(Kind.EMPTY, 1, 1, 1, "c"), List.of("a", "b"), true);
+        check.answered("a", check.round(), new StoreClaim(Kind.MEMBER, 2, 2, 2, "a"));
+        check.answered("b", check.round(), new StoreClaim(Kind.EMPTY, 1, 3, 3, "b"));
+        assertThat(check.tryServe()).isFalse();
+        check.answered("b", check.round(), new StoreClaim(Kind.MEMBER, 1, 3, 3, "b"));
+        assertThat(check.tryServe()).isTrue();
     }
 
     private static final class Start {
@@ -66,10 +62,10 @@ class StoreCheckModelTest {
         boolean paused;
         boolean reports;
 
-        Start(int place, StoreClaim claim, List<String> others) {
+        Start(int place, StoreClaim claim, List<String> others, boolean embedded) {
             this.place = place;
             began = claim.kind();
-            check = new StoreCheck(claim, others);
+            check = new StoreCheck(claim, others, embedded);
         }
 
         boolean startedBefore(Start other) {
@@ -88,7 +84,10 @@ class StoreCheckModelTest {
         private final Kind[] directories;
         private final @Nullable Start[] running;
         private final List<Runnable> inFlight = new ArrayList<>();
+        private final boolean embedded;
+        private final int hidden; // the place of a plain store that serves without a port, or -1
         private long starts;
+        private boolean formed; // the cluster has served, so an empty instance only joins it
 
         World(int seed, Set<String> outcomes) {
             this.seed = seed;
@@ -98,6 +97,8 @@ class StoreCheckModelTest {
             running = new Start[directories.length];
             List<Kind> kinds = List.of(Kind.EMPTY, Kind.EMPTY, Kind.EMPTY, Kind.STARTING_PLAIN, Kind.MEMBER);
             places().forEach(place -> directories[place] = kinds.get(random.nextInt(kinds.size())));
+            embedded = seed % 2 == 0;
+            hidden = seed % 8 == 0 ? 0 : -1;
         }
 
         void run() {
@@ -111,7 +112,9 @@ class StoreCheckModelTest {
                 assertThat(serving).as("seed %d: both sides report", seed).allMatch(one -> one.reports);
                 outcomes.add("both report");
             }
-            assertThat(all()).as("seed %d: no start hangs", seed).allMatch(one -> one.serves);
+            if (!embedded || all().size() == running.length) {
+                assertThat(all()).as("seed %d: no start hangs", seed).allMatch(one -> one.serves);
+            }
         }
 
         private void step(int place, int other) {
@@ -122,7 +125,7 @@ class StoreCheckModelTest {
             } else if (one == null) {
                 if (choice == 99 && directories[other] == Kind.STARTING_PLAIN) {
                     directories[place] = Kind.STARTING_PLAIN; // a copy
-                } else if (choice > 88) {
+                } else if (choice > 88 && place != hidden) {
                     start(place);
                 }
             } else if (choice > 97 || (one.refused && choice > 80)) {
@@ -155,7 +158,7 @@ class StoreCheckModelTest {
                     directories[place], plain ? PLAIN_ID : CLUSTER_ID, plain ? PLAIN_ID : place + 1, ++starts, "");
             // Its own URL is listed too, as when two names lead to one instance.
             running[place] =
-                    new Start(place, claim, places().mapToObj(String::valueOf).toList());
+                    new Start(place, claim, places().mapToObj(String::valueOf).toList(), embedded);
             if (claim.kind() == Kind.MEMBER) {
                 tryServe(Objects.requireNonNull(running[place]));
             }
@@ -174,8 +177,10 @@ class StoreCheckModelTest {
                     return; // a call within one process does not outlive it
                 }
                 Runnable result;
-                if (other == null || other.paused) {
-                    result = () -> one.check.unanswered(url, round, other == null ? Silence.ABSENT : Silence.STALLED);
+                if (other != null && other.paused && !embedded) {
+                    result = () -> {}; // a server makes no promise about a peer that hangs
+                } else if (other == null || other.paused) {
+                    result = () -> one.check.unanswered(url, round, false);
                 } else {
                     act(other, other.check.called(request), one);
                     StoreClaim answer = other.check.own();
@@ -215,13 +220,17 @@ class StoreCheckModelTest {
                 return;
             }
             assertThat(one.refused).as("seed %d: a refusal is final", seed).isFalse();
-            if (one.began != Kind.MEMBER) {
+            if (one.began != Kind.MEMBER && !(embedded && one.began == Kind.EMPTY && formed)) {
+                assertThat(hidden)
+                        .as("seed %d: %s begins beside a hidden store", seed, one.began)
+                        .isNegative();
                 assertThat(all())
                         .filteredOn(other -> other.began != Kind.MEMBER || other.startedBefore(one))
                         .as("seed %d: %s begins to serve", seed, one.began)
                         .noneMatch(other -> other.serves && (one.isPlain() || other.isPlain()));
             }
             one.serves = true;
+            formed |= !one.isPlain();
             outcomes.add(one.began + " serves");
             if (one.began == Kind.EMPTY && random.nextBoolean()) {
                 directories[one.place] = Kind.MEMBER; // it has been in an election
