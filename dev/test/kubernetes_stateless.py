@@ -39,7 +39,8 @@ class Database:
 
 def adapted(script: str) -> str:
     """Makes the replacements that the manual asks for."""
-    return script.replace("db.example.com", ADDRESS).replace("quorate-0", "deployment/quorate")
+    without_tls = script.replace("db.example.com/app", f"{ADDRESS}/app?sslmode=prefer")
+    return without_tls.replace("quorate-0", "deployment/quorate")
 
 
 def run_adapted(script: str) -> str:

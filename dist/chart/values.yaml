@@ -60,7 +60,7 @@ database:
   passwordSecret: ""
   # Its key. Empty for "password".
   passwordKey: ""
-  # A Secret with ca.crt, for the URL's parameters sslmode=verify-full&sslrootcert=/database/ca/ca.crt.
+  # A Secret with ca.crt, the CA of the database's certificate. Without it, the system's CAs apply.
   caSecret: ""
   # The number of pods, 2 by default. A store has up to 20 instances, and a rolling update adds one.
   # instances: 2

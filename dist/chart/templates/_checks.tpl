@@ -97,8 +97,8 @@
   {{- fail "database.url has a password, which the pods' arguments would show; set database.passwordSecret instead" }}
 {{- else if and $database.passwordKey (not $database.passwordSecret) }}
   {{- fail "database.passwordKey has no effect without a Secret; set database.passwordSecret" }}
-{{- else if and $database.caSecret (not (and (contains "sslrootcert=/database/ca/ca.crt" $database.url) (contains "sslmode=verify-" $database.url))) }}
-  {{- fail "database.caSecret has no effect yet; add the parameters sslmode=verify-full&sslrootcert=/database/ca/ca.crt to database.url" }}
+{{- else if and $database.caSecret (regexMatch "(?i)[?&]sslmode=(disable|allow|prefer|require)" $database.url) }}
+  {{- fail "database.caSecret has no effect with this sslmode; remove that parameter from database.url" }}
 {{- else if lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
   {{- fail "this release keeps its keys on volumes, and database.url would not move them; import a snapshot into the database, and install another release" }}
 {{- else if and (hasKey $was "quorate/schema") (ne (get $was "quorate/schema") (include "quorate.schema" .)) }}

@@ -41,6 +41,9 @@ spec:
             {{- include "quorate.settings" . }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            {{- if $database.caSecret }}
+            - {name: PGSSLROOTCERT, value: /database/ca/ca.crt}
+            {{- end }}
             # For the scripts in /chart.
             {{- with .Values.javaOptions }}
             - {name: CHART_JAVA_OPTIONS, value: {{ replace "$" "$$" . | quote }}}

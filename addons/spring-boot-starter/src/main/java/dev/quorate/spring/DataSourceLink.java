@@ -87,6 +87,9 @@ final class DataSourceLink implements DatabaseLink {
         all.values().removeIf(String::isEmpty);
         all.putAll(urlSettings.parameters);
         all.remove("");
+        if (!urlSettings.parameters.containsKey("sslrootcert")) {
+            JdbcSettings.keepDriverMode(all);
+        }
         if (!properties.user().isEmpty()) {
             all.putAll(Map.of("user", properties.user(), "password", properties.password()));
         }

@@ -93,6 +93,15 @@ final class JdbcSettings {
                 : (get("options") + " -c role=" + role.replaceAll("[ \\\\]", "\\\\$0")).stripLeading();
     }
 
+    /** Names the mode that a pool has by default, because the store's own default would verify the certificate. */
+    static void keepDriverMode(Map<String, String> parameters) {
+        boolean asksForMore = System.getenv().getOrDefault("PGSSLMODE", "").matches("(?i)require|verify.*")
+                || !System.getenv().getOrDefault("PGSSLROOTCERT", "").isEmpty();
+        if (!asksForMore && !parameters.containsKey("service")) { // which may set a mode
+            parameters.putIfAbsent("sslmode", "prefer");
+        }
+    }
+
     /** Returns a number that rises with the protection of the {@code sslmode}. */
     int strength() {
         return MODES.indexOf(parameters.getOrDefault("sslmode", "prefer").toLowerCase(Locale.ROOT));
@@ -135,6 +144,6 @@ final class JdbcSettings {
 
     /** Returns a parameter or its default, because pgjdbc's own data source reports defaults as if set. */
     private String effective(String name) {
-        return parameters.getOrDefault(name, Pools.driverDefault(name));
+        return parameters.getOrDefault(name, name.equals("sslmode") ? "prefer" : Pools.driverDefault(name));
     }
 }

@@ -23,6 +23,7 @@ final class UrlLink implements DatabaseLink {
     private final JdbcSettings initial;
     private final JdbcSettings own; // without the parameters of spring.datasource.url
     private volatile boolean followsLogin;
+    private volatile boolean openedAlone; // with its own default for TLS, which no default of a pool weakens
     private volatile @Nullable DataSource bean;
     private volatile @Nullable String last; // null until the store is opened
 
@@ -91,6 +92,9 @@ final class UrlLink implements DatabaseLink {
     public String url() {
         DataSource source = bean;
         JdbcSettings pool = source == null ? null : Pools.read(source);
+        if (pool == null) {
+            openedAlone = true;
+        }
         String next =
                 pool != null && pool.hasDatabaseOf(initial) ? following(pool) : Objects.requireNonNullElse(last, url);
         last = next;
@@ -110,6 +114,12 @@ final class UrlLink implements DatabaseLink {
                 taken.put(name, value);
             }
         });
+        if (own.parameters.containsKey("sslrootcert")) {
+            taken.remove("sslmode", "prefer"); // these would leave the store's own CA unused
+            taken.remove("sslmode", "require");
+        } else if (!openedAlone && Stream.of("sslmode", "service").noneMatch(initial.parameters::containsKey)) {
+            JdbcSettings.keepDriverMode(taken);
+        }
         return DatabaseUrl.append(url, taken); // the last value of a parameter counts
     }
 

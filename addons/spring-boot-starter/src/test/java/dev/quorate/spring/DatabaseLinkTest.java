@@ -35,7 +35,7 @@ import org.springframework.util.ClassUtils;
 @ExtendWith(OutputCaptureExtension.class)
 class DatabaseLinkTest {
     private static final String URL = "jdbc:postgresql://db.invalid/shop";
-    private static final String LOGIN = "password=hunter&user=app";
+    private static final String LOGIN = "password=hunter&sslmode=prefer&user=app";
 
     private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
     private final HikariDataSource pool = new HikariDataSource();
@@ -118,7 +118,7 @@ class DatabaseLinkTest {
         with(pool, setting);
         assertThatThrownBy(() -> following("datasource:", pool)).hasMessageContaining("database-schema");
         assertThat(parameters(following("datasource:?database-schema=s", pool))).containsEntry("database-schema", "s");
-        assertThat(following("~", pool).url()).isEqualTo(URL + "?" + LOGIN);
+        assertThat(following("~", pool).url()).isEqualTo(URL + "?password=hunter&user=app&sslmode=prefer");
         assertThat(output.getAll()).contains("share one store");
     }
 
@@ -134,7 +134,7 @@ class DatabaseLinkTest {
         }
         DataSource router = new DelegatingDataSource(new IsolationLevelDataSourceRouter());
         assertThatThrownBy(() -> following("datasource:", router)).hasMessageContaining("for each call");
-        assertThat(following("~", router).url()).isEqualTo(URL + "?" + LOGIN);
+        assertThat(following("~", router).url()).startsWith(URL + "?password=hunter&user=app");
     }
 
     @ParameterizedTest
@@ -193,7 +193,7 @@ class DatabaseLinkTest {
     @Test
     void choosesABeanByItsName() {
         beans.registerSingleton("other", new DriverManagerDataSource(URL + "2"));
-        assertThat(following("datasource:other", pool).url()).isEqualTo(URL + "2");
+        assertThat(following("datasource:other", pool).url()).isEqualTo(URL + "2?sslmode=prefer");
         assertThatThrownBy(() -> following("datasource:", pool)).hasMessageContaining("other,pool");
         assertThatThrownBy(() -> following("datasource:typo", pool)).hasMessageContaining("'typo'");
         assertThatThrownBy(() -> link("datasource:pool?host=a.invalid")).hasMessageContaining("only a bean's name");
@@ -226,7 +226,8 @@ class DatabaseLinkTest {
             postgres://DB.invalid:5432/shop    | ?ssl=true                | sslmode        | verify-full |
             postgres://app:own@db.invalid/shop | ?ssl=true                | password       |             |
             ~?sslmode=verify-full              | ?ssl&sslrootcert=ca      | sslrootcert    | ca          |
-            ~                                  | ?sslmode=disable         | sslmode        |             | sslmode
+            ~                                  | ?sslmode=disable         | sslmode        | prefer      | sslmode
+            ~?sslrootcert=ca                   | ?sslmode=require&sslrootcert=ca | sslmode |             | sslmode
             ~                                  | ?channelBinding=disable  | channelBinding |             | channelBinding
             ~?sslmode=require                  | ?sslmode=verify-full     | sslmode        | require     | sslmode
             ~?ssl=true                         | ?sslmode=require         | sslmode        | verify-full | sslmode
@@ -278,8 +279,8 @@ class DatabaseLinkTest {
         environment.withProperty("quorate.user", "app").withProperty("quorate.password", "own");
         DatabaseLink withUser = following(url, pool);
         with(pool, "username=next, password=second");
-        assertThat(parameters(plain)).isEqualTo(Map.of("user", "next", "password", "second"));
+        assertThat(parameters(plain)).isEqualTo(Map.of("user", "next", "password", "second", "sslmode", "prefer"));
         assertThat(parameters(withFile)).doesNotContainKey("password");
-        assertThat(parameters(withUser)).isEqualTo(Map.of("user", "app", "password", "own"));
+        assertThat(parameters(withUser)).isEqualTo(Map.of("user", "app", "password", "own", "sslmode", "prefer"));
     }
 }

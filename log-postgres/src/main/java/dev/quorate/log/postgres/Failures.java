@@ -40,12 +40,11 @@ final class Failures {
     private static final Rule TLS = new Rule(
             "08... .*(SSL required|[Cc]hannel [Bb]inding|Received fatal alert: (?!internal_error)|"
                     + translated(
-                            "The server does not support SSL.",
                             "The hostname {0} could not be verified by hostnameverifier {1}.",
                             "Direct SSL connection was established without ALPN protocol negotiation extension.")
                     + ")",
             Kind.REJECTED,
-            "check sslmode, sslrootcert and the other TLS parameters of the URL against the server's certificate");
+            "check sslmode, sslrootcert and the other TLS parameters of the URL against the server's certificate. Name a private CA with sslrootcert=FILE");
     private static final Rule PARAMETERS = new Rule(
             "22023|42704|08P01 unsupported startup|08004 .*(GSS|requireAuth)",
             Kind.REJECTED,
@@ -56,6 +55,10 @@ final class Failures {
     private static final Rule OTHER = new Rule("", Kind.UNAVAILABLE, "see the database's log");
     private static final List<Rule> RULES = List.of(
             TLS,
+            new Rule(
+                    "08... .*" + translated("The server does not support SSL."),
+                    Kind.REJECTED,
+                    "enable TLS in the database. To allow connections without it, set sslmode=prefer in the URL"),
             PARAMETERS,
             new Rule(
                     "28|08004|08P01 .*(authentication failed|no such user)",

@@ -35,6 +35,8 @@ final class PostgresUrl {
     private static final Pattern HOST =
             Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+(?:%[\\w.-]+)?])(?::(\\d{1,5}))?");
 
+    private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[[0:]+:0*1]):\\d+");
+
     /** The driver's names for parameters of libpq. */
     private static final Map<String, String> RENAMED = Map.of(
             "application_name", "ApplicationName",
@@ -61,10 +63,10 @@ final class PostgresUrl {
     private static final Pattern PROTECTIVE =
             Pattern.compile("(?i)(sslcrl|sslcrldir|require_?auth)=.+|channel_?binding=require|ssl[_-]?mode=verify.*");
 
-    /** The environment variables of libpq 18, except the three that the driver reads. */
+    /** The environment variables of libpq 18, except the three that the driver reads, and two for TLS. */
     private static final Pattern VARIABLES = Pattern.compile(
             "PG(HOST|HOSTADDR|PORT|DATABASE|USER|PASSWORD|SERVICE|OPTIONS|APPNAME|CONNECT_TIMEOUT|CHANNELBINDING|TZ|GEQO"
-                    + "|(SSL|GSS|KRB|REQUIRE|OAUTH)[A-Z]+|M(IN|AX)PROTOCOLVERSION|TARGETSESSIONATTRS|LOADBALANCEHOSTS"
+                    + "|(SSL(?!MODE$|ROOTCERT$)|GSS|KRB|REQUIRE|OAUTH)[A-Z]+|M(IN|AX)PROTOCOLVERSION|TARGETSESSIONATTRS|LOADBALANCEHOSTS"
                     + "|CLIENTENCODING|DATESTYLE)");
 
     /** A URL is parsed again whenever its credentials change, but each warning is logged once. */
@@ -109,7 +111,8 @@ final class PostgresUrl {
         if (hosts.size() > 1) {
             properties.setProperty("targetServerType", "primary");
         }
-        new TlsParameters(properties, jdbc, environment).complete(warnings);
+        new TlsParameters(properties, jdbc, !hosts.stream().allMatch(LOOPBACK.asMatchPredicate()), environment)
+                .complete(warnings);
         ignoredProtections.forEach(this::requireProtection);
         if ("direct".equals(properties.get("sslNegotiation")) && "require".equals(properties.get("gssEncMode"))) {
             throw new IllegalArgumentException(

@@ -15,12 +15,13 @@ import java.util.stream.Stream;
 import org.postgresql.Driver;
 
 /** Gives the TLS parameters of a URL their defaults and their meaning, in which libpq and the driver differ. */
-record TlsParameters(Properties parameters, boolean jdbc, Map<String, String> environment) {
+record TlsParameters(Properties parameters, boolean jdbc, boolean remote, Map<String, String> environment) {
     /** The parameter that names the default file of CAs, if that file is in use. */
     private static final String DEFAULT_AUTHORITIES = "quorate.defaultrootcert";
 
     /** Changes the parameters, and adds to the warnings. */
     void complete(List<String> warnings) {
+        applyDefaults();
         String named = parameters.getProperty("sslrootcert");
         Optional<String> authorities = Optional.ofNullable(named).or(() -> inHome("root.crt"));
         boolean system = "system".equals(named);
@@ -76,6 +77,34 @@ record TlsParameters(Properties parameters, boolean jdbc, Map<String, String> en
             parameters.setProperty(
                     TlsSockets.INNER, parameters.getProperty("sslfactory", "org.postgresql.ssl.LibPQFactory"));
             parameters.setProperty("sslfactory", TlsSockets.class.getName());
+        }
+    }
+
+    /** Takes what the URL omits from libpq's variables. Without a chosen mode, verifies unless the host is local. */
+    private void applyDefaults() {
+        String mode = environment.getOrDefault("PGSSLMODE", "").toLowerCase(Locale.ROOT);
+        String authorities = environment.getOrDefault("PGSSLROOTCERT", "");
+        String ssl = parameters.getProperty("ssl", "");
+        boolean required = parameters.containsKey("requiressl");
+        boolean demanded = required || Boolean.parseBoolean(ssl) || "system".equals(parameters.get("sslrootcert"));
+        if (!authorities.isEmpty()) {
+            parameters.putIfAbsent("sslrootcert", authorities);
+        }
+        if (parameters.containsKey("sslmode")) {
+            return;
+        } else if (!mode.matches("|disable|allow|prefer|require|verify-ca|verify-full")) {
+            throw new IllegalArgumentException("the environment variable PGSSLMODE must be one of disable, allow,"
+                    + " prefer, require, verify-ca, verify-full");
+        } else if (demanded) { // the variable must not weaken the URL
+            mode = mode.startsWith("verify") ? "verify-full" : "";
+        }
+        if (!mode.isEmpty()) {
+            parameters.setProperty("sslmode", mode);
+        } else if (!required && !ssl.equalsIgnoreCase("false") && (remote || parameters.containsKey("sslrootcert"))) {
+            parameters.setProperty("sslmode", "verify-full");
+            if (inHome("root.crt").isEmpty() && !parameters.containsKey("sslfactory")) {
+                parameters.putIfAbsent("sslrootcert", "system");
+            }
         }
     }
 

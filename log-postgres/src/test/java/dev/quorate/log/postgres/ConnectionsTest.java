@@ -62,7 +62,7 @@ class ConnectionsTest {
         try {
             for (Database each : List.of(database, pooled)) {
                 assertLoginFails(each.jdbcUrl() + "x", Kind.REJECTED, "check the user and the password");
-                assertLoginFails(each.url() + "?sslmode=require", Kind.REJECTED, "check sslmode");
+                assertLoginFails(each.url() + "?sslmode=require", Kind.REJECTED, "sslmode=prefer");
                 assertLoginFails(each.url() + "?options=-cunknown=1", Kind.REJECTED, "correct the parameters");
                 assertLoginFails(each.url() + "x", Kind.REJECTED, "create that database");
             }

@@ -131,7 +131,7 @@ class FailuresTest {
                 assertThat(failure(
                                 Kind.REJECTED,
                                 own.of(url[0] + "?sslmode=require").open()))
-                        .contains("check sslmode");
+                        .contains("sslmode=prefer");
                 assertThat(failure(
                                 Kind.REJECTED,
                                 own.of(url[0] + "?channel_binding=require").open()))

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,7 +77,7 @@ class PostgresUrlTest {
             postgres://db:1/x?host=other                      | host or port leads to another
             jdbc:postgresql://db/x?PGHOST=other               | host or port leads to another
             jdbc:postgresql://db/x?sslcrl=a                   | unsupported parameter, sslcrl
-            jdbc:postgresql://db/x?sslMode=verify-full        | unsupported parameter, sslMode
+            jdbc:postgresql://localhost/x?sslMode=verify-full | unsupported parameter, sslMode
             postgres:///x?host=/run/postgresql                | Unix sockets
             jdbc:postgresql://db/x;password=hunter            | separated by &
             jdbc:postgresql://db/x?user=a?password=hunter     | separated by &
@@ -131,12 +132,45 @@ class PostgresUrlTest {
                 .hasMessageContaining("unsupported parameter, " + name);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        db.example/app                   |                      | verify-full
+        localhost,db.example/app         |                      | verify-full
+        127.0.0.1.example/app            |                      | verify-full
+        localhost,127.0.0.2,[::1]:54/app |                      | prefer
+        localhost/app?sslrootcert=ca.crt |                      | verify-full
+        localhost/app                    | PGSSLROOTCERT=ca.crt | verify-full
+        localhost/app                    | PGSSLMODE=verify-ca  | verify-ca
+        db.example/app                   | PGSSLMODE=disable    | disable
+        db.example/app?sslmode=prefer    | PGSSLMODE=verify-ca  | prefer
+        localhost/app?ssl=true           | PGSSLMODE=verify-ca  | verify-full
+        localhost/app?sslrootcert=system | PGSSLMODE=disable    | verify-full
+        db.example/app?ssl=true          |                      | verify-full
+        db.example/app?ssl=on            |                      | verify-full
+        db.example/app?ssl=false         |                      | prefer
+        """)
+    void verifiesTheDatabaseUnlessItIsLocalOrAModeIsChosen(String place, @Nullable String variable, String mode) {
+        Map<String, String> environment =
+                variable == null ? Map.of() : Map.of(variable.split("=", 2)[0], variable.split("=", 2)[1]);
+        for (String scheme : List.of("postgres://", "jdbc:postgresql://")) {
+            PostgresUrl url = new PostgresUrl(scheme + place, environment);
+            assertThat(url.properties().getProperty("sslmode", "prefer")).isEqualTo(mode);
+            assertThat(url.warnings()).isEmpty();
+        }
+    }
+
+    @Test
+    void namesAVariableWithAnUnknownMode() {
+        assertThatThrownBy(() -> new PostgresUrl("postgres://db/app", Map.of("PGSSLMODE", "verify")))
+                .hasMessageContaining("PGSSLMODE must be one of");
+    }
+
     @Test
     void warnsOfEachIgnoredSetting() {
         var environment = Map.of("PGSSLMODE", "require", "PGPASSWORD", "hunter", "PGPASSFILE", "a", "PGDATA", "b");
         var url = new PostgresUrl("jdbc:postgresql://db/x?sslrootcert=a&keepalives_idle=5&passfile=b", environment);
         assertThat(url.warnings().toString())
-                .contains("variables PGPASSWORD, PGSSLMODE;", "sslrootcert has no", "keepalives_idle", "passfile")
+                .contains("variables PGPASSWORD;", "sslrootcert has no", "keepalives_idle", "passfile")
                 .doesNotContain("hunter");
         assertThat(new PostgresUrl("postgres://db/x", Map.of()).warnings()).isEmpty();
     }
