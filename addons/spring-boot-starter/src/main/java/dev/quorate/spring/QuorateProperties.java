@@ -141,7 +141,7 @@ record QuorateProperties(
                 ? Quorate.builder(url)
                 : Quorate.builder(link.url()).currentUrl(link::url);
         if (!user.isEmpty() && !inDatabase()) {
-            builder.user(user, password);
+            builder.user(user, password.replaceFirst("\\r?\\n\\z", "")); // as a Secret from a file ends
         }
         if (timeLimit != null) {
             builder.timeLimit(timeLimit);

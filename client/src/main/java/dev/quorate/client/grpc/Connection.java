@@ -14,6 +14,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.ssl.NotSslRecordException;
+import java.net.SocketException;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -35,13 +39,15 @@ final class Connection {
     final String purpose;
 
     private final ManagedChannel channel;
+    private final boolean tls;
     private final CompletableFuture<Void> established = new CompletableFuture<>();
     private final Set<GrpcCall> calls = ConcurrentHashMap.newKeySet();
     private final Set<GrpcCall> longLived = Collections.synchronizedSet(new LinkedHashSet<>());
     private volatile @Nullable EtcdException abortion;
     private volatile boolean draining;
 
-    Connection(ManagedChannel channel, String purpose) {
+    Connection(ManagedChannel channel, boolean tls, String purpose) {
+        this.tls = tls;
         this.purpose = purpose;
         this.channel = channel;
         follow(ConnectivityState.IDLE); // before anything connects, or a short connection could pass unseen
@@ -79,8 +85,25 @@ final class Connection {
 
     /** Only the status of a call has the cause. This call fails without reaching the network. */
     private void askForCause() {
-        startEmptyCall(status -> fail(new EtcdException(StatusCode.UNAVAILABLE, GrpcCall.textOf(status))))
+        startEmptyCall(status -> fail(new EtcdException(StatusCode.UNAVAILABLE, explain(status))))
                 .halfClose();
+    }
+
+    private String explain(Status status) {
+        String text = GrpcCall.textOf(status);
+        for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof NotSslRecordException) {
+                return "the port answers without TLS; use http:// in the URL";
+            } else if (cause.getClass().getSimpleName().endsWith("ProxyConnectException")) { // of a runtime dependency
+                return text
+                        + "; the JVM's https.proxyHost sends all connections through a proxy, so list this host in http.nonProxyHosts";
+            }
+        }
+        boolean closedByPeer = status.getCause() == null
+                || status.getCause() instanceof ClosedChannelException
+                || status.getCause() instanceof Http2Exception
+                || status.getCause().getClass() == SocketException.class;
+        return !tls && closedByPeer ? text + "; if that port has TLS, use https:// in the URL" : text;
     }
 
     /** Runs a task once the thread of the transport has handled the calls that were started before. */

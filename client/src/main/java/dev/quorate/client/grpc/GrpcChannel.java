@@ -4,6 +4,7 @@ package dev.quorate.client.grpc;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.rpc.Method;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.client.channel.CallOptions;
@@ -18,6 +19,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.ServiceConfigurationError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -180,7 +182,7 @@ public final class GrpcChannel implements Channel {
         if (closed) {
             throw closing();
         }
-        Connection fresh = new Connection(build(), purpose);
+        Connection fresh = new Connection(build(), tls, purpose);
         connections.removeIf(Connection::isTerminated);
         connections.add(fresh);
         return fresh;
@@ -206,6 +208,8 @@ public final class GrpcChannel implements Channel {
             return builder.build();
         } catch (RuntimeException e) { // the keys are unusable, or no transport can serve the endpoint
             throw new EtcdException(StatusCode.UNAVAILABLE, FailureText.of(e));
+        } catch (LinkageError | ServiceConfigurationError e) {
+            throw new EtcdException(StatusCode.UNAVAILABLE, Adapters.explainMissing(e));
         }
     }
 

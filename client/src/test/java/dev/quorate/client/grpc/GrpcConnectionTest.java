@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.testing.RefusingPort;
 import io.grpc.EquivalentAddressGroup;
+import io.grpc.HttpConnectProxiedSocketAddress;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
+import io.grpc.ProxyDetector;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusOr;
@@ -20,7 +22,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -71,6 +75,39 @@ class GrpcConnectionTest {
                             .cause()
                             .isInstanceOf(EtcdException.class)
                             .hasMessageContaining("refused");
+                }
+            }
+        }
+    }
+
+    @Test
+    void namesAClassThatTheBuildHasRemoved() {
+        try (GrpcChannel channel = new GrpcChannel("a:1", GrpcSettings.DEFAULTS, (target, tls) -> {
+            throw new NoClassDefFoundError("io/netty/Removed");
+        })) {
+            assertThatThrownBy(channel.connect()::get).cause().hasMessageContainingAll("io/netty/Removed", "minimiz");
+        }
+    }
+
+    @Test
+    void namesTheProxyThatRefuses() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            ProxyDetector proxy = target -> HttpConnectProxiedSocketAddress.newBuilder()
+                    .setTargetAddress((InetSocketAddress) target)
+                    .setProxyAddress(server.getLocalSocketAddress())
+                    .build();
+            server.setSoTimeout(60_000);
+            try (GrpcChannel channel = new GrpcChannel(
+                    "127.0.0.1:" + server.getLocalPort(),
+                    GrpcSettings.DEFAULTS,
+                    (target, tls) ->
+                            NettyChannelBuilder.forTarget(target).usePlaintext().proxyDetector(proxy))) {
+                var connected = channel.connect();
+                try (Socket call = server.accept()) {
+                    call.getOutputStream()
+                            .write("HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n"
+                                    .getBytes(StandardCharsets.US_ASCII));
+                    assertThatThrownBy(connected::get).cause().hasMessageContainingAll("403", "http.nonProxyHosts");
                 }
             }
         }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.platform;
 
+import dev.quorate.api.text.FailureText;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -76,6 +77,13 @@ public final class Adapters {
         Map<Class<?>, Object> more = new HashMap<>(passed);
         more.put(port, port.cast(adapter));
         return new Adapters(Map.copyOf(more));
+    }
+
+    /** Describes a failure to load a class, with the remedy for a build that has removed it. */
+    public static String explainMissing(Error failure) {
+        return "cannot load a class: " + FailureText.of(failure)
+                + ". If your build minimizes or relocates jars, exclude"
+                + " dev.quorate from minimizing, and merge the files in META-INF/services";
     }
 
     /** Returns the object that was passed for a port. */

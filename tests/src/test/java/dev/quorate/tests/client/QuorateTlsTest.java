@@ -296,4 +296,26 @@ class QuorateTlsTest {
             return new X509Certificate[0];
         }
     }
+
+    @Test
+    void namesTheRightScheme() {
+        try (EmbeddedMember secure = serve(CertificateSpec.named("server").names("localhost"), Map.of());
+                EmbeddedMember plain =
+                        EmbeddedMember.inMemory().listen("http://127.0.0.1:0").start()) {
+            Map.of(
+                            secure.clientUrls().get(0).replace("https", "http"), "use https://",
+                            plain.clientUrls().get(0).replace("http", "https"), "use http://")
+                    .forEach((url, advice) -> {
+                        try (Quorate store = Quorate.builder(url)
+                                .timeLimit(Duration.ofSeconds(1))
+                                .open()) {
+                            Conditions.await(
+                                    advice,
+                                    () -> catchThrowable(() -> store.get("key"))
+                                            .getMessage()
+                                            .contains(advice));
+                        }
+                    });
+        }
+    }
 }
