@@ -9,8 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Reads typed flags from a view. They are parsed from the snapshot and not in a listener, so they are there as soon as
- * the view is open, and a malformed value cannot end the view.
+ * Reads typed flags from a view. Each read parses the current snapshot.
  */
 public final class TypedFlags {
     /** A missing or malformed value gives the default, so that running and restarted instances agree. */

@@ -4,6 +4,7 @@ package dev.quorate;
 import dev.quorate.api.model.Compare;
 import dev.quorate.recipe.Claim;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,12 +14,19 @@ final class ClaimHold implements Hold {
     private final Claim claim;
     private final Client client;
     private final CompletionStage<Void> lost;
+    private final CompletableFuture<Void> over;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     ClaimHold(Claim claim, ClaimScope scope) {
         this.claim = claim;
         client = scope.context.client();
-        lost = scope.forUser(claim.lost());
+        over = claim.lost();
+        lost = scope.forUser(over);
+    }
+
+    /** Tells the holder to stop, as a loss does, but keeps the key. */
+    void dismiss() {
+        over.complete(null);
     }
 
     @Override
@@ -33,7 +41,7 @@ final class ClaimHold implements Hold {
 
     @Override
     public boolean isHeld() {
-        return claim.isHeld();
+        return claim.isHeld() && !over.isDone();
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Owns the claims of one call of lock, lead or register, and revokes their leases when it is closed. Thread-safe.
@@ -22,6 +23,9 @@ final class ClaimScope implements Tracked {
     final Turns.Place place;
     final Claims claims;
     final WorkLog log;
+    /** The thread that works under the hold, if any. A close by another thread must not hand the hold over. */
+    volatile @Nullable Thread user;
+
     private volatile boolean closing;
 
     /** Creates it; {@link #begin} must follow. The kind and the name are the subject in the log. */
@@ -52,6 +56,10 @@ final class ClaimScope implements Tracked {
 
     @Override
     public void release() {
+        Thread working = user;
+        if (working != null && !working.equals(Thread.currentThread())) {
+            claims.keepKeys();
+        }
         close(0);
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
+import dev.quorate.ListenerSubscription.Mode;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.recipe.LocalView;
@@ -10,69 +11,74 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The blocking form of {@link LocalView}. */
 final class DefaultView implements View {
-    /**
-     * Time for the caller to store the view in the variable that its listener reads, unless it uses the view before.
-     */
-    private static final long ASSIGNMENT_NANOS = 100_000_000;
-
     private final LocalView copy;
     private final ListenerSubscription subscription;
-    private final CompletableFuture<Boolean> assigned;
 
-    private DefaultView(LocalView copy, ListenerSubscription subscription, CompletableFuture<Boolean> assigned) {
-        this.assigned = assigned;
+    private DefaultView(LocalView copy, ListenerSubscription subscription) {
         this.copy = copy;
         this.subscription = subscription;
     }
 
-    /** Starts a view, and returns after its first list. */
+    /** Starts a view, and returns after the first call of its listener. */
     static View open(Context context, Bytes prefix, Consumer<List<Change>> listener) {
+        return start(context, prefix, listener, Mode.VIEW).called();
+    }
+
+    /** Like {@link #open}, but adds the state to the changes. The view does not advance during a call. */
+    static View follow(Context context, Bytes prefix, Consumer<Update> listener) {
+        Arguments.present(listener, "listener");
+        CompletableFuture<DefaultView> view = new CompletableFuture<>();
+        AtomicReference<@Nullable Snapshot> former = new AtomicReference<>();
+        Consumer<List<Change>> following = changes -> {
+            Snapshot now = view.join().snapshot();
+            listener.accept(new Update(former.getAndSet(now), changes, now));
+        };
+        view.complete(start(context, prefix, following, Mode.FOLLOW));
+        return view.join().called();
+    }
+
+    private static DefaultView start(Context context, Bytes prefix, Consumer<List<Change>> listener, Mode mode) {
         KeyRange range = KeyRange.prefix(Arguments.present(prefix, "prefix"));
-        CompletableFuture<Boolean> assigned = new CompletableFuture<>();
         WorkLog log = context.log("the view of", prefix);
-        ListenerSubscription subscription = new ListenerSubscription(context, listener, log, assigned);
+        ListenerSubscription subscription = new ListenerSubscription(context, listener, log, mode);
         LocalView copy = LocalView.start(
                 context.services(),
                 context.scheduler(),
                 range,
                 PageSizes.KEYS_MAX,
                 log,
-                (events, revision) -> subscription.deliver(events, false));
+                (events, revision) -> subscription.deliver(events));
         subscription.attach(copy.started(), copy::ended, copy::close, copy::recover);
         subscription.awaitStart(copy.started(), copy::listedKeys);
-        View view = new DefaultView(copy, subscription, assigned);
-        if (!listener.equals(ListenerSubscription.NO_LISTENER)) {
-            var _ = context.scheduler().schedule(() -> assigned.complete(true), ASSIGNMENT_NANOS);
-        }
-        return view;
+        return new DefaultView(copy, subscription);
+    }
+
+    private View called() {
+        subscription.callFirst();
+        return this;
     }
 
     @Override
     public Snapshot snapshot() {
-        use();
+        subscription.requireNotFailed();
         return new Snapshot(copy.state());
     }
 
     @Override
     public Instant lastContact() {
-        use();
-        return copy.lastContact();
-    }
-
-    private void use() {
-        if (!assigned.isDone()) {
-            assigned.complete(true);
-        }
         subscription.requireNotFailed();
+        return copy.lastContact();
     }
 
     @Override
     public Snapshot await(long revision) throws InterruptedException {
-        use();
+        subscription.requireNotFailed();
         if (subscription.isListenerThread()) {
             if (copy.state().revision() < revision) {
                 throw new IllegalStateException("the listener of a view cannot wait for a later revision of that view");

@@ -68,7 +68,8 @@ public interface Hold extends AutoCloseable {
      * background. Further calls do nothing.
      *
      * <p>A loss just before this call can go unreported if the connection breaks during the release, or if the member
-     * lags or does not answer within 200 ms.
+     * lags or does not answer within 200 ms. So can an overwrite of the key at that moment, which leaves the key until
+     * it is deleted.
      *
      * @throws HoldLostException if the hold had been lost
      */

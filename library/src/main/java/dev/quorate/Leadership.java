@@ -18,7 +18,7 @@ final class Leadership implements Subscription, Tracked {
     private @Nullable Term term; // guarded by this, like the next field
     private boolean closing;
 
-    private record Term(Thread thread, CompletableFuture<Void> returned, Claim claim) {}
+    private record Term(Thread thread, CompletableFuture<Void> returned, Claim claim, ClaimHold hold) {}
 
     private Leadership(Context context, Bytes name, LeaderTask task) {
         this.name = name.toUtf8();
@@ -42,27 +42,30 @@ final class Leadership implements Subscription, Tracked {
         if (isClosing()) {
             return returned;
         }
+        ClaimHold hold = new ClaimHold(claim, scope);
         // This is a thread of a member or a connection, of which the task must inherit nothing.
-        Thread thread = new Thread(null, () -> run(claim, returned), "quorate-leader-" + name, 0, false);
+        Thread thread = new Thread(null, () -> run(hold, returned), "quorate-leader-" + name, 0, false);
         thread.setDaemon(true);
         thread.setContextClassLoader(loader);
-        Term next = new Term(thread, returned, claim);
+        Term next = new Term(thread, returned, claim, hold);
         var _ = claim.lost().thenRun(thread::interrupt);
+        scope.user = thread;
         thread.start(); // last, so that no lack of memory leaves a task that cannot be stopped
         term = next;
         return returned;
     }
 
-    private void run(Claim claim, CompletableFuture<Void> returned) {
+    private void run(Hold hold, CompletableFuture<Void> returned) {
         try {
-            if (claim.isHeld()) {
-                task.run(new ClaimHold(claim, scope));
+            if (hold.isHeld()) {
+                task.run(hold);
             }
         } catch (Exception e) {
-            if (claim.isHeld() && !isClosing()) {
+            if (hold.isHeld() && !isClosing()) {
                 scope.log.warn("gives up the leadership, because its task has failed", e);
             }
         } finally {
+            scope.user = null;
             returned.complete(null);
         }
     }
@@ -119,7 +122,14 @@ final class Leadership implements Subscription, Tracked {
         if (!over.isDone()) {
             stopUserCode();
             awaitTask(scope.context.client().limitNanos);
-            scope.closeAndWait();
+            Term last = termOfOtherThread();
+            if (last == null || last.returned.isDone()) {
+                scope.closeAndWait();
+            } else {
+                scope.log.warn("is closed, but keeps the leadership until its task has returned");
+                last.hold.dismiss(); // the task may have swallowed the interrupt
+                var _ = last.returned.thenRun(() -> scope.close(0));
+            }
         }
     }
 }

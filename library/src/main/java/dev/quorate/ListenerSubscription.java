@@ -29,6 +29,16 @@ final class ListenerSubscription implements Subscription, Tracked {
 
     private static final String REMEDY = "remove the cause and open it again";
 
+    /** How a listener gets its changes, and what follows if it throws an exception. */
+    enum Mode {
+        /** One call for each revision. An exception ends the watch, which must skip nothing. */
+        WATCH,
+        /** After an exception, the changes of that call come again singly. */
+        VIEW,
+        /** An exception is only logged, because the next call has the whole state. */
+        FOLLOW
+    }
+
     private final Context context;
     private final Consumer<List<Change>> listener;
     /** Completes first, on the thread that ends this, and stops the deliveries. Empty after a close. */
@@ -37,20 +47,19 @@ final class ListenerSubscription implements Subscription, Tracked {
     private final CompletableFuture<Void> announcedEnd = new CompletableFuture<>();
 
     private final WorkLog log;
-    private final CompletionStage<?> firstCall;
+    private final Mode mode;
+    /** The events that {@link #callFirst} delivers. */
+    private final CompletableFuture<List<Event>> firstEvents = new CompletableFuture<>();
+
+    private final CompletableFuture<Void> firstReturned = new CompletableFuture<>();
     private volatile @Nullable Thread caller;
     private volatile @Nullable Throwable thrown; // by the listener
     private volatile Runnable recovery = () -> {};
 
-    /**
-     * Creates it.
-     *
-     * @param firstCall the listener is not called before this completes
-     */
-    ListenerSubscription(Context context, Consumer<List<Change>> listener, WorkLog log, CompletionStage<?> firstCall) {
+    ListenerSubscription(Context context, Consumer<List<Change>> listener, WorkLog log, Mode mode) {
         this.context = context;
         this.log = log;
-        this.firstCall = firstCall;
+        this.mode = mode;
         this.listener = Arguments.present(listener, "listener");
         context.track(this);
     }
@@ -62,15 +71,14 @@ final class ListenerSubscription implements Subscription, Tracked {
             throw new IllegalArgumentException("the revision is negative: " + fromRevision);
         }
         WorkLog log = context.log("the watch of", prefix);
-        ListenerSubscription subscription =
-                new ListenerSubscription(context, listener, log, CompletableFuture.completedFuture(true));
+        ListenerSubscription subscription = new ListenerSubscription(context, listener, log, Mode.WATCH);
         ChangeFeed feed = ChangeFeed.start(
                 context.services(),
                 context.scheduler(),
                 range,
                 fromRevision,
                 log,
-                (events, revision) -> subscription.deliver(events, true));
+                (events, revision) -> subscription.deliver(events));
         subscription.attach(feed.started(), feed::ended, feed::close, feed::recover);
         subscription.awaitStart(feed.started(), () -> 0);
         return subscription;
@@ -155,29 +163,39 @@ final class ListenerSubscription implements Subscription, Tracked {
         return context.timeout(false);
     }
 
-    /** Passes events to the listener, together or with one call for each revision. Completes when it has returned. */
-    CompletionStage<?> deliver(List<Event> events, boolean byRevision) {
-        if (events.isEmpty() || listener.equals(NO_LISTENER)) {
+    /** Passes events to the listener. Completes when it has returned. */
+    CompletionStage<?> deliver(List<Event> events) {
+        if (listener.equals(NO_LISTENER)) {
             return CompletableFuture.completedFuture(null);
+        } else if (mode != Mode.WATCH && firstEvents.complete(events)) {
+            return firstReturned;
         }
-        return firstCall.thenRunAsync(() -> call(events, byRevision), context.executor());
+        return events.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.runAsync(() -> call(events), context.executor());
     }
 
-    private void call(List<Event> events, boolean byRevision) {
+    /** Makes the first call of a view on this thread, once the view has started. Throws if that has ended the view. */
+    void callFirst() {
+        if (!listener.equals(NO_LISTENER)) {
+            call(firstEvents.join());
+            firstReturned.complete(null);
+        }
+        if (thrown != null) {
+            requireNotFailed();
+        }
+    }
+
+    private void call(List<Event> events) {
         caller = Thread.currentThread();
-        boolean wasExempt = Turns.isExempt(); // a worker of a ForkJoinPool may run this within another listener
+        boolean wasExempt = Turns.isExempt(); // this may run within another listener
         try {
             Turns.setExempt(true); // or the listener would fall behind by a whole queue of calls for each change
             List<Change> changes = events.stream().map(Change::of).toList();
-            int first = 0;
-            for (int next = 1; next <= changes.size() && !endCause.isDone(); next++) {
-                if (next == changes.size()
-                        || (byRevision
-                                && changes.get(next).revision()
-                                        != changes.get(first).revision())) {
-                    listener.accept(changes.subList(first, next));
-                    first = next;
-                }
+            if (mode == Mode.WATCH) {
+                callByRevision(changes);
+            } else {
+                callView(changes);
             }
         } catch (Throwable e) { // also a checked exception of another JVM language
             thrown = e;
@@ -186,6 +204,52 @@ final class ListenerSubscription implements Subscription, Tracked {
         } finally {
             caller = null;
             Turns.setExempt(wasExempt);
+        }
+    }
+
+    private void callByRevision(List<Change> changes) {
+        int first = 0;
+        for (int next = 1; next <= changes.size() && !endCause.isDone(); next++) {
+            if (next == changes.size()
+                    || changes.get(next).revision() != changes.get(first).revision()) {
+                listener.accept(changes.subList(first, next));
+                first = next;
+            }
+        }
+    }
+
+    private void callView(List<Change> changes) {
+        Exception failure = attempt(changes);
+        if (failure == null) {
+            return;
+        }
+        boolean named = false;
+        for (Change change : mode == Mode.VIEW ? changes : List.<Change>of()) {
+            Exception again = attempt(List.of(change));
+            if (again != null) {
+                String key = WorkLog.quote(context.storedKey(change.keyBytes()).toUtf8());
+                String text = "goes on, although its listener has thrown an exception for the key " + key;
+                if (named) { // one stack trace is enough
+                    log.warn(text + ": " + FailureText.of(again));
+                } else {
+                    log.warn(text, again);
+                }
+                named = true;
+            }
+        }
+        if (!named) {
+            log.warn("goes on, although its listener has thrown an exception", failure);
+        }
+    }
+
+    private @Nullable Exception attempt(List<Change> changes) {
+        try {
+            if (!endCause.isDone()) {
+                listener.accept(changes);
+            }
+            return null;
+        } catch (Exception e) {
+            return e;
         }
     }
 

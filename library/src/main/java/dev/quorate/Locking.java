@@ -74,6 +74,8 @@ final class Locking {
             throw e;
         }
         Claim claim = waiter.leave();
+        scope.user =
+                claim == null ? null : Thread.currentThread(); // before the check, so that a close sees one of them
         context.requireOpen();
         if (claim == null) {
             return null;
@@ -101,6 +103,8 @@ final class Locking {
             } catch (TimeoutException e) {
                 if (waiter.waitedNanos() >= patienceNanos) {
                     throw context.failureInOutage(Turns.overdue(), false);
+                } else if (left <= 0 && left(limitNanos) <= 0) {
+                    throw context.timeout(false);
                 } else if (left <= 0) {
                     throw e;
                 }

@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 
 /**
- * Locks of a store as {@link Lock}, reentrant for each thread and with independent names. Thread-safe.
+ * Locks of a store as {@link Lock}, reentrant for each thread. Thread-safe.
  *
  * <p>The locks are as {@linkplain Quorate#lock(String) fair} as those of the store, and an instance remembers only
  * those that their owner has not unlocked. Two instances exclude each other like two processes, also on one thread, so
@@ -41,7 +41,7 @@ public final class NamedLocks {
     /**
      * Creates the locks of a prefix.
      *
-     * @param prefix start of all their keys, such as {@code locks/}. It should contain no other keys
+     * @param prefix start of their names in the store, such as {@code locks/}
      */
     public NamedLocks(Quorate store, String prefix) {
         this.store = Arguments.present(store, "store");
@@ -70,9 +70,8 @@ public final class NamedLocks {
         return store.holder(inStore(name));
     }
 
-    /** In the store, the lock a would also wait for the lock a/b. */
     private String inStore(String name) {
-        return prefix + Arguments.present(name, "name").replace("%", "%25").replace("/", "%2F");
+        return prefix + Arguments.present(name, "name");
     }
 
     /** Returns the number of locks that this instance remembers. */

@@ -66,14 +66,12 @@ final class OnceCall implements AutoCloseable {
 
     Entry update(Bytes key, Function<Optional<Entry>, Bytes> change) {
         Bytes storedKey = context.storedKey(key);
-        Entry stored = KeyUpdate.run(
+        return KeyUpdate.run(
                 context,
                 key,
                 change,
                 () -> await(() -> receipt.read(key, storedKey)),
                 (put, revision) -> await(() -> receipt.swap(put, revision, storedKey)));
-        context.written(Txn.put(key, stored.bytes()));
-        return stored;
     }
 
     private <T> T await(Supplier<CompletableFuture<T>> request) {

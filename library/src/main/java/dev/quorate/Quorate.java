@@ -104,7 +104,10 @@ public interface Quorate extends AutoCloseable {
     /** Like {@link #list(String)}, for bytes. */
     Stream<Entry> list(Bytes prefix);
 
-    /** Stores a value, and returns the revision of the change. */
+    /**
+     * Stores a value, and returns the revision of the change. The key loses its TTL, unless this client has
+     * {@linkplain #register(String, String) registered} it: then the registration gets the new value.
+     */
     default long put(String key, String value) {
         return put(Arguments.key(key), Arguments.utf8(value, "value"));
     }
@@ -157,7 +160,8 @@ public interface Quorate extends AutoCloseable {
     long deletePrefix(Bytes prefix);
 
     /**
-     * Stores a value if the key has an expected one, and returns whether it had.
+     * Stores a value if the key has an expected one, and returns whether it had. The key then loses its TTL, which
+     * {@link #update(String, Function)} keeps.
      *
      * @param expected null if the key must not exist
      */
@@ -195,7 +199,9 @@ public interface Quorate extends AutoCloseable {
      * String, Duration, Function) pass a receipt key}.
      *
      * <p>A key that this client has {@linkplain #register(String, String) registered} stays so, with the new value. Any
-     * other key loses its lease or TTL, as with a put; {@link #updateKeepingTtl(String, Duration, Function)} keeps it.
+     * other key keeps its lease too, so its TTL continues to run. A key that is missing or has expired, also during the
+     * call, is created without a TTL; for keys that must expire, use {@link #updateKeepingTtl(String, Duration,
+     * Function)}.
      *
      * <p>After a conflict, the threads of this client take turns at the key, in the order of their arrival, but
      * listeners first. They stop waiting when no turn has stored a value for a second. So the functions of several
@@ -213,9 +219,8 @@ public interface Quorate extends AutoCloseable {
     Entry update(Bytes key, Function<Optional<Entry>, Bytes> change);
 
     /**
-     * Like {@link #update(String, Function)}, but an existing key keeps its lease, so its TTL continues to run, and a
-     * permanent key stays permanent. In contrast, {@code put} and {@code compareAndSet} with a TTL restart it. If the
-     * key expires during the call, the function is called again without an entry, and the key is created anew.
+     * Like {@link #update(String, Function)}, but a key that this call creates gets a TTL. That of an existing key
+     * continues to run, whereas {@code put} and {@code compareAndSet} with a TTL restart it.
      *
      * @param ttlIfNew the {@linkplain #put(String, String, Duration) TTL} of the key if this call creates it
      */
@@ -306,9 +311,11 @@ public interface Quorate extends AutoCloseable {
      * page of the first list.
      *
      * @param listener called with the changes that have led to the present {@linkplain View#snapshot snapshot}, which
-     *     may be those of several revisions. The keys of the first list are the first call, which begins when a method
-     *     of the view is called, or 100 ms after this method has returned. The view does not advance during a call.
-     *     Otherwise the rules of a {@linkplain #watch(String, long, Consumer) watch} apply
+     *     may be those of several revisions. The first call has the keys of the first list, even if there are none, and
+     *     runs on this thread before this method returns. The view does not advance during a call. If the listener
+     *     throws an exception, it gets the changes of that call again singly, so those before the failing one arrive
+     *     twice. Each key that fails again is logged, and the view goes on. An {@link Error} ends the view. Otherwise
+     *     the rules of a {@linkplain #watch(String, long, Consumer) watch} apply
      */
     default View view(String prefix, Consumer<List<Change>> listener) {
         return view(Arguments.utf8(prefix, "prefix"), listener);
@@ -317,15 +324,16 @@ public interface Quorate extends AutoCloseable {
     /** Like {@link #view(String, Consumer)}, for bytes. */
     View view(Bytes prefix, Consumer<List<Change>> listener);
 
-    /** Like {@link #view(String, Consumer)}, but the listener also gets the snapshot and the previous values. */
+    /**
+     * Like {@link #view(String, Consumer)}, but the listener also gets the snapshot and the previous values. If it
+     * throws an exception, that is logged, and nothing is repeated.
+     */
     default View follow(String prefix, Consumer<View.Update> listener) {
         return follow(Arguments.utf8(prefix, "prefix"), listener);
     }
 
     /** Like {@link #follow(String, Consumer)}, for bytes. */
-    default View follow(Bytes prefix, Consumer<View.Update> listener) {
-        return Following.open(this, prefix, listener);
-    }
+    View follow(Bytes prefix, Consumer<View.Update> listener);
 
     /**
      * Waits for a lock, through any outage. The callers of one client get it in the order of their arrival, and clients
@@ -333,9 +341,12 @@ public interface Quorate extends AutoCloseable {
      * queue again. An interrupt leaves no key behind.
      *
      * <p>Locks are not reentrant: two calls exclude each other, also on one thread. The keys are {@code NAME/LEASE}, so
-     * {@code etcdctl lock} and Go's {@code concurrency.Mutex} share the queue. As there, each key under {@code NAME/}
-     * counts: the lock {@code a} also waits for the lock {@code a/b}, and for an ordinary key {@code a/c}, which is
-     * logged. {@link NamedLocks} has reentrant locks with independent names.
+     * {@code etcdctl lock} and Go's {@code concurrency.Mutex} share the queue. Unlike there, other keys under
+     * {@code NAME/} block nothing, so the locks {@code a} and {@code a/b} are independent. A key still counts if it was
+     * overwritten, and its name there has 12 to 16 lower-case hexadecimal digits. Each acquisition reads the other keys
+     * whose names there begin with such a digit, so thousands of them make it slow. Lists, views and deletions of a
+     * prefix include the keys of locks, so a prefix such as {@code locks/} keeps them apart. {@link NamedLocks} has
+     * reentrant locks.
      *
      * <p>The release of a lock revokes its lease. A client that locks often grants its next leases in advance, and
      * revokes an unused one after at most 4 s.
@@ -359,9 +370,10 @@ public interface Quorate extends AutoCloseable {
      *
      * @param wait zero or less not to wait for another holder or waiter. Such a call takes no place in the queue. It
      *     gives the store the {@linkplain QuorateBuilder#timeLimit time limit} to answer, and 2 s to delete its key
-     * @return empty if the lock was not free in time, or the store has not answered
-     * @throws QuorateException if the call has waited for its turn for half of the timeout before it has learned
-     *     whether the lock is free
+     * @return empty if the lock was not free in time, or the store has not answered within a wait that is shorter than
+     *     the time limit
+     * @throws QuorateException if the store has not answered within the time limit, or the call has waited for its turn
+     *     for half of that before it has learned whether the lock is free
      */
     default Optional<Hold> tryLock(String name, Duration wait) throws InterruptedException {
         return tryLock(Arguments.utf8(name, "name"), wait);
@@ -373,8 +385,7 @@ public interface Quorate extends AutoCloseable {
     /**
      * Returns the key of the holder of a lock, if it has one. The value names the holding process as {@code PID@HOST}.
      * It is empty for other clients, such as {@code etcdctl lock}. A holder that has died is named until its key
-     * expires. The result is also empty while another key under {@code NAME/} blocks the lock; a {@link #list(String)
-     * list} shows that key.
+     * expires.
      */
     default Optional<Entry> holder(String name) {
         return holder(Arguments.utf8(name, "name"));
@@ -392,8 +403,10 @@ public interface Quorate extends AutoCloseable {
      * <p>If the leadership is lost, the thread is interrupted. A task that returns or throws gives up the leadership.
      * The next campaign begins after the task has ended and after a short pause, so it never runs twice at a time.
      *
-     * <p>Closing interrupts the task, and gives up the leadership when the task has ended, or after the time limit.
-     * {@link Subscription#ended} fails if the store refuses the first campaign, or if an embedded member stops.
+     * <p>Closing interrupts the task, and gives up the leadership when the task has ended. It waits for that for the
+     * time limit at most. A task that still runs then sees its hold as lost, but no successor begins before it has
+     * returned. {@link Subscription#ended} fails if the store refuses the first campaign, or if an embedded member
+     * stops.
      *
      * @param value shown to observers of the election, such as the address of this process
      */
@@ -421,8 +434,7 @@ public interface Quorate extends AutoCloseable {
      * Follows the {@linkplain #leader(String) leader} of an election through any outage, compaction or restore.
      *
      * @param listener called with the present leader, or with empty if there is none, and then whenever that or its
-     *     value changes. It may miss a short term. Otherwise the rules of a {@linkplain #watch(String, long, Consumer)
-     *     watch} apply
+     *     value changes. It may miss a short term. Otherwise the rules of {@link #follow(String, Consumer)} apply
      */
     default Subscription followLeader(String name, Consumer<Optional<Entry>> listener) {
         return followLeader(Arguments.utf8(name, "name"), listener);
@@ -439,9 +451,10 @@ public interface Quorate extends AutoCloseable {
      * or is deleted, the client writes it again, with growing pauses of up to 1.6 s and without end. The client does
      * not give the key up in an outage, however long that lasts.
      *
-     * <p>Only this call replaces an existing value, such as that of a crashed predecessor. If a put or another client
-     * overwrites the key, its value stays, also when this registration is closed, and this one returns when the key is
-     * deleted. So of two registrations of one key the later one is visible, and the earlier one stands by.
+     * <p>Only this call replaces an existing value, such as that of a crashed predecessor. If another client, a
+     * transaction, a {@code compareAndSet} or a put with a TTL overwrites the key, its value stays, also when this
+     * registration is closed, and this one returns when the key is deleted. So of two registrations of one key the
+     * later one is visible, and the earlier one stands by.
      *
      * @throws QuorateException if the key is refused or not written within the time limit; nothing stays registered
      */
@@ -469,12 +482,21 @@ public interface Quorate extends AutoCloseable {
      * Returns the part of this store whose keys start with a prefix. The prefix is added to all keys and names, and
      * removed from all results. A namespace is cheap and need not be closed. Closing it ends only what was started
      * through it, except for calls of {@link #services}.
+     *
+     * @throws IllegalArgumentException if the prefix ends in a letter or a digit, because {@code tenant-1} would
+     *     contain {@code tenant-12}
      */
     default Quorate namespace(String prefix) {
-        return namespace(Arguments.utf8(prefix, "prefix"));
+        Bytes bytes = Arguments.utf8(prefix, "prefix");
+        if (prefix.matches("(?s).*[\\p{L}\\p{M}\\p{N}]")) {
+            throw new IllegalArgumentException(
+                    "a namespace that ends in a letter or a digit would contain each one with"
+                            + " a longer name. End it with a separator such as /, or pass Bytes.utf8(prefix) to reach keys that are stored without one");
+        }
+        return namespace(bytes);
     }
 
-    /** Like {@link #namespace(String)}, for bytes. */
+    /** Like {@link #namespace(String)}, for bytes, which may end in anything. */
     Quorate namespace(Bytes prefix);
 
     /**
@@ -486,8 +508,9 @@ public interface Quorate extends AutoCloseable {
     /**
      * Ends all subscriptions and waiters, gives up all holds and registrations, and then closes the connections, or
      * stops the member if the URL has started it. Leader tasks are interrupted first, and get half of the time limit to
-     * return while all holds are still valid. An unavailable store delays this {@linkplain Hold#close only briefly}.
-     * Later calls throw {@link IllegalStateException}.
+     * return while all holds are still valid. The key of a task that still runs then, or of an open hold that another
+     * thread has acquired, stays until its TTL has passed, so that no successor overlaps with that work. An unavailable
+     * store delays this {@linkplain Hold#close only briefly}. Later calls throw {@link IllegalStateException}.
      *
      * <p>A listener can still be running when this returns. An embedded member that serves HTTP, to clients or to
      * peers, keeps the JVM from exiting until it is closed.

@@ -159,7 +159,7 @@ public final class QuorateBuilder {
     /**
      * Sets what runs listeners and completes futures; by default daemon threads, as many as are needed. It must not
      * block or drop a task. Those threads take over a task that it rejects or runs on the calling thread. Closing the
-     * store does not shut it down.
+     * store does not shut it down. The first call of a view's listener runs on the thread that opens the view instead.
      *
      * <p>A listener is never called concurrently with itself, but different listeners and callbacks can run at once.
      */

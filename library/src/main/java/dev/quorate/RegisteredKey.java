@@ -2,6 +2,7 @@
 package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
@@ -9,6 +10,8 @@ import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.recipe.Claim;
 import dev.quorate.recipe.StandingClaim;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -17,6 +20,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A key that exists while its client lives. */
@@ -52,6 +56,7 @@ final class RegisteredKey implements Registration {
         StandingClaim claim = scope.claims.register(context.services(), key, () -> started.value, started::onLease);
         try {
             context.await(claim.entered(), context.client().limitNanos);
+            started.list();
             scope.closeAfter(claim, started.over);
             return started;
         } catch (InterruptedException e) {
@@ -81,13 +86,61 @@ final class RegisteredKey implements Registration {
                 .whenComplete((done, failure) -> context.client().registrations.remove(id));
     }
 
-    /** Commits the transaction of an update. If this client has registered the key, it stays so with the new value. */
+    /** Returns the latest open registration of a key by this client, if any. */
+    static @Nullable RegisteredKey of(Context context, Bytes key) {
+        Map<Bytes, List<RegisteredKey>> all = context.client().registeredKeys;
+        List<RegisteredKey> same = all.isEmpty() ? null : all.get(context.storedKey(key));
+        return same == null ? null : same.getLast();
+    }
+
+    private void list() {
+        Map<Bytes, List<RegisteredKey>> all = context.client().registeredKeys;
+        Bytes stored = context.storedKey(key);
+        all.merge(
+                stored,
+                List.of(this),
+                (earlier, own) -> Stream.concat(earlier.stream(), own.stream()).toList());
+        var _ = over.whenComplete((done, failure) -> all.computeIfPresent(
+                stored,
+                (_, same) -> same.size() == 1
+                        ? null
+                        : same.stream().filter(other -> other != this).toList()));
+    }
+
+    /** Stores a value with the registration's lease, or with its TTL while it has none. Returns the revision. */
+    long put(Bytes next) {
+        PutRequest put = Txn.put(key, next);
+        Supplier<Long> commit = () -> {
+            try {
+                PutRequest leased = put.withLease(lease);
+                return new Call(context)
+                        .write(leased, kv -> kv.put(leased))
+                        .header()
+                        .revision();
+            } catch (QuorateException e) {
+                if (e instanceof UnknownOutcomeException || !e.is(EtcdError.LEASE_NOT_FOUND)) {
+                    throw e;
+                }
+                return ExpiringPut.run(context, put, ExpiringPut.seconds(context.ttl()));
+            }
+        };
+        return write(next, commit, revision -> true);
+    }
+
+    /** Commits the put of an update, which keeps the key's lease. A registration of this client adopts the value. */
     static <T> T update(
             Context context, KeyValue read, Bytes next, Function<PutRequest, T> commit, Predicate<T> stored) {
         PutRequest put = Txn.put(read.key(), next);
         RegisteredKey owner = context.client().registrations.get(read.lease());
         if (owner == null || !owner.context.storedKey(owner.key).equals(context.storedKey(read.key()))) {
-            return commit.apply(put);
+            PutRequest keeping = new PutRequest(put.key(), next, 0, false, false, read.lease() != 0);
+            RegisteredKey waiting = of(context, read.key()); // its key is missing or overwritten
+            return waiting == null
+                    ? commit.apply(keeping)
+                    : waiting.write(
+                            next,
+                            () -> commit.apply(read.modRevision() == 0 ? put.withLease(waiting.lease) : keeping),
+                            stored);
         }
         return owner.write(next, () -> commit.apply(put.withLease(read.lease())), stored);
     }

@@ -36,13 +36,17 @@ import org.apiguardian.api.API;
  * }</pre>
  *
  * <p>The static methods create the usual conditions and operations; any other {@link Compare} or {@link RequestOp}
- * works too. One list must not write a key twice. Immutable: each method returns a new transaction.
+ * works too. One list must not write a key twice.
+ *
+ * <p>Each method that adds something returns a new transaction, and uses this one up, so that no addition is dropped
+ * unnoticed. In a loop, write {@code txn = txn.then(…)}. The last one may be committed repeatedly, by any thread.
  */
 @API(status = API.Status.STABLE)
 public final class Txn {
     private final Context context;
     private final TxnRequest request;
     private final List<ExpiringPut.InTxn> ttls;
+    private volatile boolean extended;
 
     Txn(Context context) {
         this(context, new TxnRequest(List.of(), List.of(), List.of()), List.of());
@@ -57,13 +61,13 @@ public final class Txn {
     /** Adds conditions, all of which must hold. */
     public Txn when(Compare... conditions) {
         List<Compare> all = joined(request.compares(), conditions, "condition");
-        return new Txn(context, new TxnRequest(all, request.success(), request.failure()), ttls);
+        return next(new TxnRequest(all, request.success(), request.failure()));
     }
 
     /** Adds operations for the case that all conditions hold. */
     public Txn then(RequestOp... operations) {
         List<RequestOp> all = joined(request.success(), operations, "operation");
-        return new Txn(context, new TxnRequest(request.compares(), all, request.failure()), ttls);
+        return next(new TxnRequest(request.compares(), all, request.failure()));
     }
 
     /** Adds a {@linkplain Quorate#put(String, String, Duration) put with a TTL} to the operations of {@link #then}. */
@@ -79,7 +83,7 @@ public final class Txn {
     /** Adds operations for the case that a condition does not hold. */
     public Txn otherwise(RequestOp... operations) {
         List<RequestOp> all = joined(request.failure(), operations, "operation");
-        return new Txn(context, new TxnRequest(request.compares(), request.success(), all), ttls);
+        return next(new TxnRequest(request.compares(), request.success(), all));
     }
 
     /** Like {@link #thenPut(String, String, Duration)}, for the operations of {@link #otherwise}. */
@@ -90,6 +94,20 @@ public final class Txn {
     /** Like {@link #otherwisePut(String, String, Duration)}, for bytes. */
     public Txn otherwisePut(Bytes key, Bytes value, Duration ttl) {
         return otherwise(put(key, value)).withTtl(false, request.failure().size(), ttl);
+    }
+
+    private Txn next(TxnRequest longer) {
+        requireLast();
+        extended = true;
+        return new Txn(context, longer, ttls);
+    }
+
+    private void requireLast() {
+        if (extended) {
+            throw new IllegalStateException(
+                    "this Txn lacks what was added to it, because when, then and otherwise"
+                            + " return a new one. Use their result, as in txn = txn.then(...), and build a shared base anew for each use");
+        }
     }
 
     private Txn withTtl(boolean success, int index, Duration ttl) {
@@ -117,6 +135,7 @@ public final class Txn {
 
     /** Executes the transaction as a part of a longer call. */
     Result commit(Call call) {
+        requireLast();
         context.requireOpen();
         if (request.success().isEmpty()
                 && request.failure().isEmpty()
@@ -159,6 +178,7 @@ public final class Txn {
 
     /** Like {@link #commitOnce(String, Duration)}, for bytes. */
     public Outcome commitOnce(Bytes receipt, Duration receiptTtl) {
+        requireLast();
         if (hasRead(request)) {
             throw new IllegalArgumentException(
                     "commitOnce returns no values, but the transaction has a read; read before or after the call");

@@ -180,6 +180,11 @@ public final class Claims {
         return CompletableFuture.allOf(all.stream().map(Claim::revoked).toArray(CompletableFuture<?>[]::new));
     }
 
+    /** Lets the claims that hold keep their keys after {@link #close}, until their leases expire. */
+    public void keepKeys() {
+        copy(unrevoked).forEach(Claim::keepKey);
+    }
+
     /** See {@link FullHeap}. */
     public void recover() {
         copy(unrevoked).forEach(Claim::recover);

@@ -83,8 +83,8 @@ public final class LocalView implements AutoCloseable {
      *
      * @param pageSize largest number of keys in a page
      * @param listener called after each change of the keys, with the events that lead from the former state to the
-     *     present one. The first list counts as a difference to no keys. A difference is in the order of the keys, and
-     *     its deletions have the revision of the list
+     *     present one. The first list counts as a difference to no keys, also if it is empty. A difference is in the
+     *     order of the keys, and its deletions have the revision of the list
      */
     public static LocalView start(
             Services services,
@@ -279,13 +279,14 @@ public final class LocalView implements AutoCloseable {
         replaced = false; // after the state, for other threads
         lastContact = scheduler.now();
         mark = new HistoryMark(listing.clusterId, listing.revision, listing.latest());
-        steps.after(advance(state, listing.difference), this::watch);
+        steps.after(advance(state, listing.difference, lists == 1), this::watch);
     }
 
-    private CompletionStage<?> advance(State next, List<Event> events) {
+    private CompletionStage<?> advance(State next, List<Event> events, boolean first) {
         state = next;
-        CompletionStage<?> delivered =
-                events.isEmpty() ? CompletableFuture.completedFuture(null) : listener.onChanges(events, next.revision);
+        CompletionStage<?> delivered = events.isEmpty() && !first
+                ? CompletableFuture.completedFuture(null)
+                : listener.onChanges(events, next.revision);
         started.complete(null);
         releaseWaiters();
         return delivered;
@@ -343,7 +344,7 @@ public final class LocalView implements AutoCloseable {
                 for (Event event : events) {
                     keys = keys.apply(event);
                 }
-                steps.after(advance(new State(revision, keys), events), () -> delivered.complete(null));
+                steps.after(advance(new State(revision, keys), events, false), () -> delivered.complete(null));
             }
         });
         return delivered;

@@ -3,21 +3,18 @@ package dev.quorate.recipe;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Kv;
-import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.KeyValues;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.SortOrder;
-import dev.quorate.api.model.SortTarget;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Follows one key of a {@link KeyQueue} until it is deleted, and reports when it is first. Thread-safe.
@@ -74,22 +71,17 @@ final class QueuePlace {
 
     /** Returns the request for the last keys up to a create revision, the latest first; 0 for the end of the queue. */
     static RangeRequest request(Bytes name, long createRevisionMax) {
-        return RangeRequest.builder(KeyRange.prefix(KeyQueue.prefix(name)))
-                .sort(SortTarget.CREATE, SortOrder.DESCEND)
-                .createRevisions(0, createRevisionMax)
-                .limit(AHEAD_MAX + 2)
-                .build();
+        return new Participants(name).request(SortOrder.DESCEND, createRevisionMax, AHEAD_MAX + 2);
     }
 
     /**
      * Completes when the place is lost.
      *
-     * @param read the response to a {@link #request} that ends at the own key; null to send one
+     * @param read the participants of a {@link #request} that ends at the own key
      */
-    CompletableFuture<Void> follow(@Nullable RangeResponse read, long checkNanos) {
-        CompletableFuture<Void> gone = read == null
-                ? work.repeat(this::readAndWatch)
-                : watch(read, false).exceptionallyCompose(failure -> work.repeat(this::readAndWatch));
+    CompletableFuture<Void> follow(RangeResponse read, long checkNanos) {
+        CompletableFuture<Void> gone =
+                watch(read, false).exceptionallyCompose(failure -> work.repeat(this::readAndWatch));
         checkAfter(checkNanos, gone);
         return gone;
     }
@@ -98,14 +90,14 @@ final class QueuePlace {
         var _ = work.after(nanos).thenRun(() -> {
             checkAfter(nanos, gone);
             boolean near = !behind && !first.get();
-            RangeRequest request = near ? request(name, own.createRevision()) : RangeRequest.of(own.key());
-            var _ = work.once(() -> kv.range(request), nanos).thenAccept(read -> {
-                if (!endsAtOwnKey(read)) {
-                    gone.complete(null);
-                } else if (near && read.kvs().size() == 1) {
-                    reportFirst(read.header(), read.header().revision());
-                }
-            });
+            var _ = work.once(() -> near ? readQueue() : kv.range(RangeRequest.of(own.key())), nanos)
+                    .thenAccept(read -> {
+                        if (!endsAtOwnKey(read)) {
+                            gone.complete(null);
+                        } else if (near && read.kvs().size() == 1) {
+                            reportFirst(read.header(), read.header().revision());
+                        }
+                    });
         });
     }
 
@@ -117,7 +109,11 @@ final class QueuePlace {
 
     private CompletableFuture<Void> readAndWatch() {
         boolean wasFirst = first.get();
-        return work.track(kv.range(request(name, own.createRevision()))).thenCompose(read -> watch(read, wasFirst));
+        return work.track(readQueue()).thenCompose(read -> watch(read, wasFirst));
+    }
+
+    private CompletableFuture<RangeResponse> readQueue() {
+        return new Participants(name).read(kv, request(name, own.createRevision()));
     }
 
     private CompletableFuture<Void> watch(RangeResponse read, boolean wasFirst) {
@@ -174,8 +170,8 @@ final class QueuePlace {
     }
 
     private void warnOfKeyWithoutLease(KeyValue key) {
-        log.warn(
-                "waits for the key " + WorkLog.quote(key.key().toUtf8())
-                        + ", which has no lease and never expires; use a name without other keys below it, or export and delete that key");
+        log.warn("waits for the key " + WorkLog.quote(pool.stored(key.key()).toUtf8())
+                + ", which has no lease and never expires,"
+                + " because it was overwritten; delete it if its holder has ended");
     }
 }

@@ -140,20 +140,20 @@ class CombinedCallsTest {
         Claim claim = lock();
         store.keys.clear();
         store.revision--;
-        assertThat(release(claim)).containsExactly("release", "revoke");
+        assertThat(release(claim)).containsExactly("release", "revoke", "txn");
         assertThat(claim.wasLost()).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"lost response", "late response", "late request"})
-    void onlyRevokesAfterAnUnknownOutcome(String fault) {
+    void readsNoMoreAfterAnUnknownOutcome(String fault) {
         Claim claim = lock();
         switch (fault) {
             case "lost response" -> store.loseNextAnswer("release");
             case "late response" -> store.delayNextAnswer("release");
             default -> store.delayNext("release");
         }
-        assertThat(release(claim)).containsExactly("release", "revoke");
+        assertThat(release(claim)).containsExactly("release", "revoke", "txn");
         assertThat(claim.wasLost()).isFalse();
     }
 

@@ -208,6 +208,10 @@ public final class LeasedStore implements Scheduler {
                 .filter(key -> request.maxCreateRevision() == 0 || key.createRevision() <= request.maxCreateRevision())
                 .sorted(request.sortOrder() == SortOrder.DESCEND ? byAge.reversed() : byAge)
                 .limit(Math.max(1, request.limit()))
+                .map(key -> request.keysOnly()
+                        ? new KeyValue(
+                                key.key(), key.createRevision(), key.modRevision(), key.version(), Bytes.EMPTY, 0)
+                        : key)
                 .toList();
         return new RangeResponse(header(), KeyValues.of(found), false, found.size());
     }

@@ -91,7 +91,7 @@ class LocalViewTest {
         CompletableFuture<Void> reached = view.await(store.write("a3"));
         store.settle();
         assertThat(reached).isNotDone();
-        assertThat(calls).hasSize(1);
+        assertThat(calls).hasSize(2);
 
         listener.complete(null);
         store.settle();
@@ -124,7 +124,7 @@ class LocalViewTest {
         store.watchers.get(0).serve(1);
         store.pass(100);
         assertThat(reached).isCompleted();
-        assertThat(calls).isEmpty();
+        assertThat(calls).containsExactly(List.of());
     }
 
     @Test

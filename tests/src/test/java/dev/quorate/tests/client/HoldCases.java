@@ -10,6 +10,7 @@ import dev.quorate.Change;
 import dev.quorate.Entry;
 import dev.quorate.Hold;
 import dev.quorate.HoldLostException;
+import dev.quorate.LeaderTask;
 import dev.quorate.NamedLocks;
 import dev.quorate.Quorate;
 import dev.quorate.QuorateException;
@@ -314,25 +315,78 @@ abstract class HoldCases extends QuorateCases {
     }
 
     @Test
-    void anOrdinaryKeyOrALongerNameIsNoLeader() throws Exception {
-        Hold longer = client.lock(name + "/inner");
+    void ordinaryKeysAndLongerNamesNeitherLeadNorBlock() throws Exception {
+        client.lock(name + "/a");
+        store.put(name + "/1", "ordinary", LONG_TTL);
+        store.put(name + "/deadbeefcafe", "ordinary");
         assertThat(store.leader(name)).isEmpty();
-        longer.close();
-        store.put(name + "/1", "ordinary");
-        assertThat(store.leader(name)).isEmpty();
+        try (Hold hold = client.tryLock(name, Duration.ZERO).orElseThrow()) {
+            for (int i = 0; i < 50; i++) {
+                store.put(name + "/" + i + "-later", "ordinary");
+            }
+            assertThat(store.holder(name).map(Entry::keyBytes)).hasValue(keyOf(hold));
+            assertThat(store.tryLock(name, Duration.ZERO)).isEmpty();
+            assertThat(store.tryLock(name, Duration.ofMillis(50))).isEmpty();
+        }
+        BlockingQueue<Optional<Entry>> leaders = new LinkedBlockingQueue<>();
+        store.followLeader(name, leaders::add);
+        client.lead(name, "a", this::leadUntilInterrupted);
+        assertThat(leaders.take()).isEmpty();
+        assertThat(leaders.take().map(Entry::text)).hasValue("a");
     }
 
     @Test
-    void aWaiterNamesAKeyThatNeverExpires() throws Exception {
-        try (LibraryLog log = new LibraryLog(name + "/order")) {
-            store.put(name + "/order", "ordinary");
-            Future<Hold> waiter = inBackground(() -> client.lock(name));
+    void anOverwrittenKeyExcludesOthersUntilItsClaimDeletesIt() throws Exception {
+        Hold hold = client.lock(name);
+        store.put(keyOf(hold), Bytes.utf8("overwritten"));
+        try (LibraryLog log = new LibraryLog(keyOf(hold).toUtf8())) {
+            Future<Hold> waiter = inBackground(() -> store.namespace(prefix).lock("m"));
             assertThat(log.next().getMessage())
                     .startsWith("the lock \"" + name + "\" waits for the key")
                     .contains("no lease");
-            store.delete(name + "/order");
+            assertThat(waiter).isNotDone();
+            hold.close();
             waiter.get().close();
         }
+        assertThat(queue()).isEmpty();
+    }
+
+    @Test
+    void aCandidateThatWaitsDeletesItsOverwrittenKey() throws Exception {
+        Hold hold = client.lock(name);
+        Subscription candidate = client.lead(name, "a", terms::add);
+        awaitQueue(2);
+        queue().stream().filter(key -> key.text().equals("a")).forEach(key -> store.put(key.key(), "b"));
+        candidate.close();
+        assertThat(queue()).extracting(Entry::keyBytes).containsExactly(keyOf(hold));
+    }
+
+    @Test
+    void noCloseHandsOverALeadershipWhoseTaskStillRuns() throws Exception {
+        Quorate hasty = another(builder -> builder.ttl(LONG_TTL).timeLimit(Duration.ofMillis(200)));
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        LeaderTask deaf = hold -> {
+            terms.add(hold);
+            done.join();
+        };
+        try {
+            Subscription first = hasty.lead(name, "a", deaf);
+            Hold term = terms.take();
+            Quorate part = hasty.namespace(prefix);
+            part.lead("other", "a", deaf);
+            Hold abandoned = terms.take();
+            store.namespace(prefix).put(keyOf(abandoned), Bytes.utf8("overwritten"));
+            first.close();
+            part.close();
+            assertThat(guardHolds(term)).isTrue();
+            assertThat(term.isHeld()).isFalse();
+            assertThat(abandoned.isHeld()).isFalse();
+            Bytes kept = store.leader(key("other")).orElseThrow().keyBytes();
+            await("the lease of the kept key", () -> leaseOf(kept) != 0);
+        } finally {
+            done.complete(true);
+        }
+        awaitQueue(0);
     }
 
     @Test
@@ -469,25 +523,38 @@ abstract class HoldCases extends QuorateCases {
         assertThat(inBackground(outer::tryLock).get()).isTrue();
     }
 
-    /** Released versions of the Spring starter take these locks. */
     @Test
-    void namedLocksKeepTheirKeys() throws Exception {
+    void aNameIsOneLockThroughEachApi() throws Exception {
         Lock lock = new NamedLocks(client, prefix).get("50%/a");
-        Hold earlier = store.lock(key("50%25%2Fa"));
+        Hold earlier = store.lock(key("50%/a"));
         assertThat(lock.tryLock()).isFalse();
         earlier.close();
         assertThat(lock.tryLock()).isTrue();
-        assertThat(store.tryLock(key("50%25%2Fa"), Duration.ZERO)).isEmpty();
+        assertThat(store.tryLock(key("50%/a"), Duration.ZERO)).isEmpty();
         lock.unlock();
         assertThat(store.list(prefix)).isEmpty();
     }
 
     @Test
-    void anUpdateKeepsNoOtherLease() {
+    void anUpdateKeepsTheLeaseOfAnotherClient() {
         Subscription registration = client.register(name, "a");
         store.update(name, now -> "b");
         registration.close();
-        assertThat(store.get(name).map(Entry::text)).hasValue("b");
+        assertThat(store.get(name)).isEmpty();
+    }
+
+    @Test
+    void aPutChangesTheValueOfAnOwnRegistration() {
+        Subscription registration = client.register(name, "a");
+        client.namespace(prefix).put("m", "b");
+        revokeLeaseOf(Bytes.utf8(name));
+        awaitValue("b");
+        revokeLeaseOf(Bytes.utf8(name));
+        client.put(name, "c");
+        assertThat(leaseOf(Bytes.utf8(name))).isNotZero();
+        registration.close();
+        client.put(name, "d");
+        assertThat(leaseOf(Bytes.utf8(name))).isZero();
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.CompactedException;
 import dev.quorate.Entry;
@@ -127,7 +128,6 @@ abstract class KeyCases extends QuorateCases {
                 part::delete,
                 part::deletePrefix,
                 name -> client.put(key(name), "2"),
-                name -> part.update(name, now -> "2"),
                 name -> part.compareAndSet(name, "1", "2"),
                 name -> part.txn()
                         .when(Txn.absent(name))
@@ -284,6 +284,34 @@ abstract class KeyCases extends QuorateCases {
         assertThat(second.succeeded()).isFalse();
         assertThat(second.get(0).map(Entry::revision)).hasValue(first.revision());
         assertThat(second.get(1)).isEmpty();
+    }
+
+    @Test
+    void aTransactionThatWasExtendedIsUsedUp() {
+        Txn base = store.txn();
+        Txn whole = base.when(Txn.absent(key("a"))).then(Txn.put(key("a"), "1"));
+        List<Runnable> uses = List.of(
+                base::commit,
+                () -> base.commitOnce(key("receipt"), Duration.ofHours(1)),
+                () -> base.when(Txn.absent(key("b"))),
+                () -> base.thenPut(key("b"), "1", Duration.ofHours(1)),
+                () -> base.otherwise(Txn.get(key("b"))));
+        uses.forEach(use -> assertThatThrownBy(use::run)
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("txn = txn.then("));
+        assertThat(whole.commit().succeeded()).isTrue();
+        assertThat(whole.commit().succeeded()).isFalse();
+    }
+
+    @Test
+    void noNamespaceSwallowsItsNeighbour() {
+        for (String name : List.of("tenant-1", "tenant", "a\nκόσμος", "हिंदी")) {
+            assertThatThrownBy(() -> store.namespace(name))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("Bytes.utf8(prefix)");
+        }
+        store.namespace(Bytes.utf8(key("tenant-1"))).put("2/a", "1");
+        assertThat(store.namespace(key("tenant-12/")).get("a")).isPresent();
     }
 
     @Test

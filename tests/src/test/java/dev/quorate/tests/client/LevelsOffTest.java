@@ -233,7 +233,7 @@ class LevelsOffTest {
         store.view(name).close();
         store.followLeader(name, leader -> {}).close();
         store.register(name, "").close();
-        try (Quorate part = store.namespace(name)) {
+        try (Quorate part = store.namespace(name + "/")) {
             part.follow("", update -> {});
             part.lock("left-open");
         }

@@ -249,10 +249,10 @@ final class ModelRun {
                 .get(0);
     }
 
-    /** A listener that throws ends its own subscription with that cause, and no other. */
+    /** A listener that throws an error ends its own subscription with that cause, and no other. */
     void throwInListeners(Random random) {
         List<ModelSubscriber> victims = List.copyOf(applications.get(random.nextInt(MEMBERS)).subscribers);
-        RuntimeException failure = new IllegalArgumentException("the listener cannot use a value");
+        Error failure = new AssertionError("the listener cannot use a value");
         victims.forEach(victim -> victim.throwInNextCall(failure));
         for (ModelSubscriber victim : victims) {
             await("the end of " + victim + " whose listener throws", victim.end()::isDone);

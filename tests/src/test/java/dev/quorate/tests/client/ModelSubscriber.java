@@ -25,7 +25,7 @@ abstract class ModelSubscriber {
     final String name;
     final Map<String, Entry> copy = new TreeMap<>(); // guarded by this, like the fields of the subclasses
     volatile @Nullable Subscription subscription;
-    private volatile @Nullable RuntimeException nextFailure;
+    private volatile @Nullable Error nextFailure;
 
     private ModelSubscriber(String name) {
         this.name = name;
@@ -52,7 +52,7 @@ abstract class ModelSubscriber {
     }
 
     final synchronized void onChanges(List<Change> changes) {
-        RuntimeException failure = nextFailure;
+        Error failure = nextFailure;
         if (failure != null) {
             throw failure;
         }
@@ -67,7 +67,7 @@ abstract class ModelSubscriber {
 
     abstract boolean isView();
 
-    final void throwInNextCall(RuntimeException failure) {
+    final void throwInNextCall(Error failure) {
         nextFailure = failure;
     }
 
@@ -140,7 +140,7 @@ abstract class ModelSubscriber {
         @Override
         void record(List<Change> changes) {
             try {
-                if (subscription instanceof View view) { // the first call may come before the assignment
+                if (subscription instanceof View view) { // the first call comes before the assignment
                     shown.add(new Shown(view.snapshot(), List.copyOf(copy.values())));
                 }
             } catch (QuorateException e) {

@@ -72,6 +72,13 @@ abstract class QuorateContract {
     }
 
     @Nested
+    class Exclusion extends ExclusionCases {
+        Exclusion() {
+            super(QuorateContract.this);
+        }
+    }
+
+    @Nested
     class Receipts extends ReceiptCases {
         Receipts() {
             super(QuorateContract.this);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.Entry;
@@ -200,5 +201,15 @@ class QuorateUrlTest {
             assertThat(second.get("key")).isPresent();
         }
         assertThatIllegalStateException().isThrownBy(() -> second.get("key"));
+    }
+
+    @Test
+    void tryLockReportsAnOutageInsteadOfATakenLock() throws IOException {
+        try (RefusingPort port = new RefusingPort();
+                Quorate store = Quorate.builder("http://127.0.0.1:" + port.number())
+                        .timeLimit(Duration.ofMillis(300))
+                        .open()) {
+            assertThatThrownBy(() -> store.tryLock("job", Duration.ZERO)).isInstanceOf(QuorateException.class);
+        }
     }
 }

@@ -91,6 +91,16 @@ abstract class UpdateCases extends QuorateCases {
     }
 
     @Test
+    void anUpdateChangesOnlyTheValue() {
+        store.put(name, "1", HOUR);
+        long first = lease();
+        store.update(name, this::increment);
+        store.update(name, key("receipt"), HOUR, this::increment);
+        assertThat(store.get(name).map(Entry::text)).hasValue("3");
+        assertThat(lease()).isEqualTo(first);
+    }
+
+    @Test
     void onlyANewKeyGetsTheTtl() {
         store.namespace(prefix).updateKeepingTtl("n", HOUR, this::increment);
         long first = lease();

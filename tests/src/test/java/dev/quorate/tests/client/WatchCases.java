@@ -3,6 +3,7 @@ package dev.quorate.tests.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.Change;
 import dev.quorate.CompactedException;
@@ -16,12 +17,11 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.RequestOp;
-import dev.quorate.recipe.Scheduler;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,7 +29,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -140,7 +140,7 @@ abstract class WatchCases extends QuorateCases {
 
     @Test
     void aListenerThatThrowsEndsItsSubscription() throws Exception {
-        Error thrown = new AssertionError("of the listener");
+        RuntimeException thrown = new IllegalStateException("of the listener");
         Subscription watch = store.watch(prefix, changes -> {
             throw thrown;
         });
@@ -153,7 +153,7 @@ abstract class WatchCases extends QuorateCases {
         try (LibraryLog log = new LibraryLog(prefix)) {
             store.view(prefix).close();
             View view = store.namespace(prefix)
-                    .view("", changes -> Integer.parseInt(changes.get(0).text()));
+                    .view("", changes -> assertThat(changes).isEmpty());
             long revision = store.put(key("limit"), "ten");
             Throwable thrown = end(view);
             assertThatThrownBy(view::snapshot)
@@ -169,20 +169,63 @@ abstract class WatchCases extends QuorateCases {
     }
 
     @Test
-    void theFirstCallOfAListenerFindsItsViewInAField() throws Exception {
-        store.put(key("a"), "1");
-        Scheduler clock = Scheduler.create();
-        for (int i = 0; i < 30; i++) {
-            AtomicReference<View> field = new AtomicReference<>();
-            CompletableFuture<Boolean> assigned = new CompletableFuture<>();
-            long startNanos = clock.nanos();
-            field.set(store.view(prefix, changes -> assigned.complete(field.get() != null)));
-            boolean stalled = clock.nanos() - startNanos >= 100_000_000; // the listener waits no longer
-            try (View view = Objects.requireNonNull(field.get())) {
-                assertThat(view.snapshot().entries()).hasSize(1);
-                assertThat(assigned.get() || stalled).isTrue();
+    void theFirstCallRunsOnTheOpeningThreadEvenWithoutKeys() throws Exception {
+        List<Thread> callers = new CopyOnWriteArrayList<>();
+        Runnable open = () -> {
+            Runnable note = () -> {
+                synchronized (callers) {
+                    callers.add(Thread.currentThread());
+                }
+            };
+            synchronized (callers) {
+                callers.clear();
+                store.view(prefix, changes -> note.run()).close();
+                store.follow(prefix, update -> note.run()).close();
+                store.followLeader(prefix, leader -> note.run()).close();
+                assertThat(callers).hasSize(3).containsOnly(Thread.currentThread());
             }
+        };
+        open.run();
+        CompletableFuture<Void> inListener = new CompletableFuture<>();
+        store.watch(
+                prefix,
+                changes -> CompletableFuture.runAsync(open, Runnable::run).whenComplete((done, failure) -> {
+                    var _ = failure == null ? inListener.complete(null) : inListener.completeExceptionally(failure);
+                }));
+        store.put(key("a"), "1");
+        inListener.get();
+    }
+
+    @Test
+    void oneBadValueHidesNoOtherFromAView() throws Exception {
+        store.put(key("a"), "1");
+        store.put(key("b"), "two");
+        store.put(key("c"), "3");
+        BlockingQueue<Integer> viewed = new LinkedBlockingQueue<>();
+        BlockingQueue<Integer> followed = new LinkedBlockingQueue<>();
+        try (LibraryLog log = new LibraryLog(prefix)) {
+            store.view(prefix, changes -> changes.forEach(change -> viewed.add(Integer.valueOf(change.text()))));
+            assertThat(viewed).containsExactly(1, 1, 3);
+            assertThat(log.next().getMessage()).contains('"' + key("b") + '"', "two");
+            store.follow(
+                    prefix, update -> update.changes().forEach(change -> followed.add(Integer.valueOf(change.text()))));
+            assertThat(followed).containsExactly(1);
+            assertThat(log.next().getThrown()).isInstanceOf(NumberFormatException.class);
         }
+        for (BlockingQueue<Integer> values : List.of(viewed, followed)) {
+            values.clear();
+        }
+        store.put(key("b"), "2");
+        assertThat(List.of(viewed.take(), followed.take())).containsOnly(2);
+    }
+
+    @Test
+    void anErrorOfTheFirstCallFailsTheOpening() {
+        store.put(key("a"), "1");
+        assertThatThrownBy(
+                        () -> store.view(prefix, changes -> assertThat(changes).isEmpty()))
+                .isInstanceOf(QuorateException.class)
+                .hasCauseInstanceOf(AssertionError.class);
     }
 
     @Test
@@ -192,7 +235,9 @@ abstract class WatchCases extends QuorateCases {
         CompletableFuture<Boolean> gate = new CompletableFuture<>();
         Instant before = Instant.ofEpochSecond(1_600_000_000);
         View view = store.follow(prefix, update -> {
-            gate.join(); // so that later changes of one key may share a call
+            if (!seen.isEmpty()) {
+                gate.join(); // so that later changes of one key may share a call
+            }
             Change last = update.changes().getLast();
             assertThat(update.snapshot().get(last.key()).isEmpty()).isEqualTo(last.deleted());
             update.changes()
@@ -215,12 +260,12 @@ abstract class WatchCases extends QuorateCases {
         ExecutorService executor = Executors.newSingleThreadExecutor(task -> new Thread(task, "only"));
         try (Quorate client = another(builder -> builder.executor(executor))) {
             CompletableFuture<String> seen = new CompletableFuture<>();
-            store.put(key("a"), "1");
-            client.view(prefix, changes -> {
+            client.watch(prefix, changes -> {
                 client.watch(prefix, ignored -> {}).close();
-                seen.complete(Thread.currentThread().getName()
-                        + client.view(prefix).snapshot().entries().size());
+                client.view(
+                        prefix, first -> seen.complete(Thread.currentThread().getName() + first.size()));
             });
+            store.put(key("a"), "1");
             assertThat(seen.get()).isEqualTo("only1");
         } finally {
             executor.shutdown();
@@ -271,7 +316,7 @@ abstract class WatchCases extends QuorateCases {
             long revision = store.put(key("out"), "");
             assertThat(view.await(revision).revision()).isGreaterThanOrEqualTo(revision);
         }
-        assertThat(calls).isEmpty();
+        assertThat(calls).containsExactly(List.of());
     }
 
     @Test
@@ -279,36 +324,34 @@ abstract class WatchCases extends QuorateCases {
         store.txn()
                 .then(Txn.put(key("a"), "1"), Txn.put(key("b"), "1"), Txn.put(key("c"), "1"))
                 .commit();
-        CompletableFuture<Boolean> gate = new CompletableFuture<>();
-        View view = store.view(
-                prefix,
-                changes -> { // the view watches only after the first call
-                    calls.add(changes);
-                    gate.join();
-                });
+        AtomicLong last = new AtomicLong();
+        View view = store.view(prefix, changes -> {
+            calls.add(changes);
+            if (last.get() == 0) { // the view watches only after the first call
+                store.delete(key("a"));
+                store.put(key("c"), "2");
+                last.set(store.put(key("c"), "3"));
+                compact(last.get());
+                store.get(key("a")); // the member of the view has applied the compaction
+            }
+        });
         assertThat(nextCall()).hasSize(3);
-        store.delete(key("a"));
-        store.put(key("c"), "2");
-        long last = store.put(key("c"), "3");
-        compact(last);
-        store.get(key("a")); // the member of the view has applied the compaction
-        gate.complete(true);
         assertThat(nextCall()).containsExactly("a deleted", "c=3");
-        assertThat(view.await(last).entries()).isEqualTo(store.list(prefix).toList());
+        assertThat(view.await(last.get()).entries())
+                .isEqualTo(store.list(prefix).toList());
     }
 
     @Test
     void theListenerOfAViewCannotWaitForIt() throws Exception {
         CompletableFuture<View> own = new CompletableFuture<>();
+        CompletableFuture<Throwable> thrown = new CompletableFuture<>();
         own.complete(store.view(prefix, changes -> {
-            try {
-                own.join().await(Long.MAX_VALUE);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
+            if (!changes.isEmpty()) {
+                thrown.complete(catchThrowable(() -> own.join().await(Long.MAX_VALUE)));
             }
         }));
         store.put(key("a"), "1");
-        assertThat(end(own.join())).isInstanceOf(IllegalStateException.class);
+        assertThat(thrown.get()).isInstanceOf(IllegalStateException.class);
     }
 
     @Test

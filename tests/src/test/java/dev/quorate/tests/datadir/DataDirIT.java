@@ -287,7 +287,7 @@ class DataDirIT {
                 "initial-cluster-state",
                 "existing",
                 "initial-cluster",
-                "x=http://127.0.0.1:1",
+                "default=http://127.0.0.1:1",
                 "listen-peer-urls",
                 ServerCommand.url(Ports.next())))) {
             assertKept(member, "before");
