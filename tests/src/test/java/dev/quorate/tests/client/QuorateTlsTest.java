@@ -311,8 +311,7 @@ class QuorateTlsTest {
                                 .open()) {
                             Conditions.await(
                                     advice,
-                                    () -> catchThrowable(() -> store.get("key"))
-                                            .getMessage()
+                                    () -> String.valueOf(catchThrowable(() -> store.get("key")))
                                             .contains(advice));
                         }
                     });
