@@ -99,6 +99,13 @@ class LostDirectoryTest {
         return launch(name, name, "new");
     }
 
+    /** Answers that c is empty, so that the cluster can form, but never joins it. */
+    private EmbeddedMember standInForC() {
+        return launch(builder("c", "stand-in", "new")
+                .settings(Map.of("initial-cluster-token", "other"))
+                .peerTransport(new WithoutVersion(transport)));
+    }
+
     /** Leaves all members stopped, and a confirmed write in the directories of a and b only. */
     private void writeWithoutC() {
         EmbeddedMember a = launch("a");
@@ -176,9 +183,11 @@ class LostDirectoryTest {
     @ValueSource(strings = {"http", "grpc"})
     void refusesAnEmptyMemberWhosePeerWasReplaced(String kind) {
         transport = kind;
+        EmbeddedMember absent = standInForC();
         EmbeddedMember a = launch("a");
         EmbeddedMember b = launch("b");
         CompletableFuture.allOf(a.ready(), b.ready()).join();
+        absent.close();
         put(a.client(), "invoice");
         for (Member member : a.cluster().memberList(true).join().members()) {
             if (member.name().equals("c")) {
@@ -199,9 +208,11 @@ class LostDirectoryTest {
 
     @Test
     void admitsAnInitialMemberThatStartsLateAndRefusesOneThatHasStarted() {
+        EmbeddedMember absent = standInForC();
         EmbeddedMember a = launch("a");
         EmbeddedMember b = launch("b");
         CompletableFuture.allOf(a.ready(), b.ready()).join();
+        absent.close();
         put(a.client(), "invoice");
         b.close();
         a.close();
@@ -213,8 +224,9 @@ class LostDirectoryTest {
     @ParameterizedTest
     @ValueSource(strings = {"http", "grpc"})
     void admitsANewMemberThatCanOnlyAcceptConnections(String kind) {
-        EmbeddedMember a = launch(builder("a", "a", "new").peerTransport(new InboundOnly(kind)));
         transport = kind;
+        standInForC();
+        EmbeddedMember a = launch(builder("a", "a", "new").peerTransport(new InboundOnly(kind)));
         launch("b");
         a.ready().orTimeout(60, TimeUnit.SECONDS).join();
         put(a.client(), "invoice");
@@ -222,9 +234,11 @@ class LostDirectoryTest {
 
     @Test
     void keepsOutAnEmptyMemberThatCanOnlyAcceptConnectionsAndSaysWhy() {
+        EmbeddedMember absent = standInForC();
         EmbeddedMember a = launch("a");
         EmbeddedMember b = launch("b");
         CompletableFuture.allOf(a.ready(), b.ready()).join();
+        absent.close();
         put(a.client(), "invoice");
         b.close(); // c never starts, so a goes on confirming
         Logger admission = (Logger) LoggerFactory.getLogger("dev.quorate.server.raft.start.Admission");
@@ -378,6 +392,7 @@ class LostDirectoryTest {
                 .hasMessageContaining("lacks some of the initial members");
         EmbeddedMember torn = launch(first, "torn", "new");
         EmbeddedMember other = launch(names.get(1), "other", "new");
+        launch(names.get(2), "third", "new");
         torn.ready().join();
         assertThat(torn.cluster().memberList(true).join().members()).hasSize(3);
         put(torn.client(), "invoice");
