@@ -17,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The blocking form of {@link LocalView}. */
 final class DefaultView implements View {
+    private final Bytes prefix;
     private final LocalView copy;
     private final ListenerSubscription subscription;
 
-    private DefaultView(LocalView copy, ListenerSubscription subscription) {
+    private DefaultView(Bytes prefix, LocalView copy, ListenerSubscription subscription) {
+        this.prefix = prefix;
         this.copy = copy;
         this.subscription = subscription;
     }
@@ -56,7 +58,7 @@ final class DefaultView implements View {
                 (events, revision) -> subscription.deliver(events));
         subscription.attach(copy.started(), copy::ended, copy::close, copy::recover);
         subscription.awaitStart(copy.started(), copy::listedKeys);
-        return new DefaultView(copy, subscription);
+        return new DefaultView(prefix, copy, subscription);
     }
 
     private View called() {
@@ -67,7 +69,7 @@ final class DefaultView implements View {
     @Override
     public Snapshot snapshot() {
         subscription.requireNotFailed();
-        return new Snapshot(copy.state());
+        return new Snapshot(prefix, copy.state());
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.Claim;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** A candidate that runs its task on a new thread for each term. Thread-safe. */
@@ -15,6 +16,7 @@ final class Leadership implements Subscription, Tracked {
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final CompletionStage<Void> ended;
+    private final AtomicBoolean hasReturned = new AtomicBoolean();
     private @Nullable Term term; // guarded by this, like the next field
     private boolean closing;
 
@@ -59,6 +61,10 @@ final class Leadership implements Subscription, Tracked {
         try {
             if (hold.isHeld()) {
                 task.run(hold);
+                if (hold.isHeld() && !isClosing() && !hasReturned.getAndSet(true)) {
+                    scope.log.warn("gives up the leadership and campaigns again, because its task has returned."
+                            + " To stay the leader, the task must run until it is interrupted");
+                }
             }
         } catch (Exception e) {
             if (hold.isHeld() && !isClosing()) {

@@ -400,8 +400,9 @@ public interface Quorate extends AutoCloseable {
      * Campaigns in an election until the result is closed, and runs a task on a new daemon thread in each term. Returns
      * at once. The keys are those of {@link #lock(String)} and of {@code etcdctl elect}.
      *
-     * <p>If the leadership is lost, the thread is interrupted. A task that returns or throws gives up the leadership.
-     * The next campaign begins after the task has ended and after a short pause, so it never runs twice at a time.
+     * <p>If the leadership is lost, the thread is interrupted. A task that returns or throws gives up the leadership,
+     * which is logged for each exception and for the first return. The next campaign begins after the task has ended
+     * and after a short pause, so it never runs twice at a time.
      *
      * <p>Closing interrupts the task, and gives up the leadership when the task has ended. It waits for that for the
      * time limit at most. A task that still runs then sees its hold as lost, but no successor begins before it has

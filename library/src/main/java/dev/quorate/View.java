@@ -3,6 +3,7 @@ package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.LocalView;
+import dev.quorate.recipe.WorkLog;
 import java.time.Instant;
 import java.util.AbstractList;
 import java.util.HashMap;
@@ -96,9 +97,11 @@ public interface View extends Subscription {
 
     /** The keys with the prefix, exactly as the store had them at one revision. Immutable. */
     final class Snapshot {
+        private final Bytes prefix;
         private final LocalView.State state;
 
-        Snapshot(LocalView.State state) {
+        Snapshot(Bytes prefix, LocalView.State state) {
+            this.prefix = prefix;
             this.state = state;
         }
 
@@ -107,14 +110,22 @@ public interface View extends Subscription {
             return state.revision();
         }
 
-        /** Returns the entry of a key, if it exists. The key includes the prefix of the view. */
+        /**
+         * Returns the entry of a key, if it exists.
+         *
+         * @throws IllegalArgumentException if the key does not start with the prefix of the view
+         */
         public Optional<Entry> get(String key) {
             return get(Arguments.key(key));
         }
 
         /** Like {@link #get(String)}, for bytes. */
         public Optional<Entry> get(Bytes key) {
-            return Optional.ofNullable(state.keys().get(Arguments.key(key))).map(Entry::of);
+            if (!Arguments.key(key).startsWith(prefix)) {
+                throw new IllegalArgumentException("the view of " + WorkLog.quote(prefix.toUtf8())
+                        + " cannot know the key " + WorkLog.quote(key.toUtf8()) + "; pass the key with its prefix");
+            }
+            return Optional.ofNullable(state.keys().get(key)).map(Entry::of);
         }
 
         /** Returns all entries, in the order of the keys. The list cannot be changed. */

@@ -352,6 +352,17 @@ abstract class HoldCases extends QuorateCases {
     }
 
     @Test
+    void saysOnceThatATaskThatReturnsGivesUpTheLeadership() throws Exception {
+        CountDownLatch runs = new CountDownLatch(3);
+        try (LibraryLog log = new LibraryLog(name + "\" gives up the leadership");
+                Subscription _ = client.lead(name, "a", hold -> runs.countDown())) {
+            runs.await();
+            assertThat(log.records).hasSize(1);
+            assertThat(log.next().getMessage()).contains("must run until it is interrupted");
+        }
+    }
+
+    @Test
     void aCandidateThatWaitsDeletesItsOverwrittenKey() throws Exception {
         Hold hold = client.lock(name);
         Subscription candidate = client.lead(name, "a", terms::add);

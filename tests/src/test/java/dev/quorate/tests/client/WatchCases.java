@@ -229,6 +229,15 @@ abstract class WatchCases extends QuorateCases {
     }
 
     @Test
+    void aViewRejectsAKeyWithoutItsPrefix() {
+        store.put(key("a"), "1");
+        try (View view = store.view(prefix)) {
+            assertThat(view.snapshot().get(key("missing"))).isEmpty();
+            assertThatThrownBy(() -> view.snapshot().get("a")).hasMessageEndingWith("pass the key with its prefix");
+        }
+    }
+
+    @Test
     void aFollowerGetsTheSnapshotAndThePreviousValues() throws Exception {
         store.put(key("a"), "1");
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
