@@ -114,7 +114,7 @@ final class Growth {
     void decide(Survey survey, List<Report> callers, boolean hasListened) {
         List<Instance> holders = Stream.concat(
                         survey.instances(), callers.stream().map(Report::instance))
-                .filter(other -> other.id() != parts.self().now().id() && !isEmpty(other) && !isFormerMember(other))
+                .filter(other -> !isSelf(other) && !isEmpty(other) && !isFormerMember(other))
                 .toList();
         if (!holders.isEmpty()) {
             List<String> names = holders.stream().map(Instance::name).distinct().toList();
@@ -137,6 +137,12 @@ final class Growth {
         } else if (hasListened) {
             parts.steps().grow(log);
         }
+    }
+
+    /** Stores that have begun as plain ones share a member ID. */
+    private boolean isSelf(Instance other) {
+        Instance own = parts.self().now();
+        return other.id() == own.id() && other.name().equals(own.name());
     }
 
     private boolean isRelated(Instance other) {

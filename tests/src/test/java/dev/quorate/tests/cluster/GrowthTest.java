@@ -172,6 +172,21 @@ class GrowthTest extends AutopilotInstances {
     }
 
     @Test
+    void refusesTwoStoresThatHaveRunAloneWithOneMemberId() throws Exception {
+        for (String name : List.of("a", "b")) {
+            fill(name);
+            seeds = List.of(name);
+            start(name).get().close();
+        }
+        seeds = SEEDS;
+        start("c");
+        Future<EmbeddedMember> first = start("a");
+        Future<EmbeddedMember> second = start("b");
+        assertThatThrownBy(first::get).hasMessageContaining("there is data at b too");
+        assertThatThrownBy(second::get).hasMessageContaining("there is data at a too");
+    }
+
+    @Test
     void servesNoPlainStoreBesideACluster() throws Exception {
         fill("d");
         seeds = List.of("a");

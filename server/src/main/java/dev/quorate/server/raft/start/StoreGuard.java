@@ -208,12 +208,13 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
                         ? url + " (it belongs to another cluster)"
                         : url)
                 .toList();
+        String remedy = check.own().kind() == Kind.STARTING_PLAIN
+                ? "To grow this store into a cluster, start all instances with autopilot=true; otherwise remove initial-cluster"
+                : "Start all instances of initial-cluster, with the same list and token";
         return pending.isEmpty()
                 ? ""
                 : "an answer from " + String.join(" and ", named) + " on which store is there"
-                        + (settings.embedded()
-                                ? ". Start all instances of initial-cluster, with the same list and token"
-                                : "");
+                        + (settings.embedded() ? ". " + remedy : "");
     }
 
     private synchronized StoreClaim own() {
@@ -248,7 +249,7 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
         synchronized (this) {
             own = check.own();
             round = check.round();
-            waits = answers.containsKey(url) && !answers.get(url).serves(); // it may be unable to call this member
+            waits = !answers.containsKey(url) || !answers.get(url).serves(); // it may be unable to call this member
         }
         if (own.serves() && !settings.embedded()) {
             return;
