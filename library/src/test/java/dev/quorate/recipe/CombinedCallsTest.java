@@ -11,6 +11,7 @@ import dev.quorate.api.inbound.HoldCalls;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.ReleaseRequest;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,6 +134,21 @@ class CombinedCallsTest {
         assertThat(store.leases).contains(key.lease());
         assertThat(store.keys).containsKey(key.key());
         assertThat(release(claim)).containsExactly("release");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deletesAKeyWhoseOverwriteItsMemberHasNotApplied(boolean separateCalls) {
+        Claim claim = lock();
+        KeyValue key = claim.key();
+        store.stale = Map.copyOf(store.keys);
+        store.keys.put(key.key(), new KeyValue(key.key(), key.createRevision(), ++store.revision, 2, Bytes.EMPTY, 0));
+        if (separateCalls) {
+            store.refuseNext("release", new EtcdException(StatusCode.UNIMPLEMENTED, "unknown service"));
+        }
+        release(claim);
+        assertThat(store.keys).isEmpty();
+        assertThat(claim.wasLost()).isFalse();
     }
 
     @Test

@@ -75,6 +75,10 @@ public final class LeasedStore implements Scheduler {
     /** The names of the calls so far. */
     final List<String> received = new ArrayList<>();
 
+    /** What serializable reads see until the next revocation, as on a member that lags. */
+    @Nullable
+    Map<Bytes, KeyValue> stale;
+
     long revision = 1;
     int calls;
     int openedStreams;
@@ -203,16 +207,23 @@ public final class LeasedStore implements Scheduler {
 
     private RangeResponse range(RangeRequest request) {
         Comparator<KeyValue> byAge = Comparator.comparingLong(KeyValue::createRevision);
-        List<KeyValue> found = keys.values().stream()
-                .filter(key -> request.range().contains(key.key()))
-                .filter(key -> request.maxCreateRevision() == 0 || key.createRevision() <= request.maxCreateRevision())
-                .sorted(request.sortOrder() == SortOrder.DESCEND ? byAge.reversed() : byAge)
-                .limit(Math.max(1, request.limit()))
-                .map(key -> request.keysOnly()
-                        ? new KeyValue(
-                                key.key(), key.createRevision(), key.modRevision(), key.version(), Bytes.EMPTY, 0)
-                        : key)
-                .toList();
+        List<KeyValue> found = (request.serializable() && stale != null ? stale : keys)
+                .values().stream()
+                        .filter(key -> request.range().contains(key.key()))
+                        .filter(key ->
+                                request.maxCreateRevision() == 0 || key.createRevision() <= request.maxCreateRevision())
+                        .sorted(request.sortOrder() == SortOrder.DESCEND ? byAge.reversed() : byAge)
+                        .limit(Math.max(1, request.limit()))
+                        .map(key -> request.keysOnly()
+                                ? new KeyValue(
+                                        key.key(),
+                                        key.createRevision(),
+                                        key.modRevision(),
+                                        key.version(),
+                                        Bytes.EMPTY,
+                                        0)
+                                : key)
+                        .toList();
         return new RangeResponse(header(), KeyValues.of(found), false, found.size());
     }
 
@@ -260,6 +271,7 @@ public final class LeasedStore implements Scheduler {
     }
 
     LeaseRevokeResponse revoke(long lease) {
+        stale = null;
         if (!leases.remove(lease)) {
             throw EtcdError.LEASE_NOT_FOUND.exception();
         }

@@ -29,7 +29,8 @@ public interface HoldCalls {
      * Releases a lock: reads its key from the member's own store, and revokes the lease if the key still has the given
      * create revision.
      *
-     * @return the read, without the value. Fails as the read or the revocation does
+     * @return the read, without the value; a later one if the key has outlasted its lease. Fails as the read or the
+     *     revocation does
      */
     CompletableFuture<RangeResponse> release(ReleaseRequest request);
 

@@ -30,7 +30,21 @@ record ServedHoldCalls(Services services) implements HoldCalls {
             if (found.kvs().isEmpty() || found.kvs().get(0).createRevision() != request.createRevision()) {
                 return CompletableFuture.completedFuture(found);
             }
-            return services.leases().revoke(request.lease()).thenApply(revoked -> found);
+            return services.leases().revoke(request.lease()).thenCompose(_ -> readAgain(read, found));
+        });
+    }
+
+    /** The first read may have missed a put that took the key from its lease. After the revocation, none can. */
+    private CompletableFuture<RangeResponse> readAgain(RangeRequest read, RangeResponse before) {
+        long created = before.kvs().getFirst().createRevision();
+        return services.kv().range(read).handle((after, failure) -> {
+            if (failure != null) {
+                throw new EtcdException(
+                        StatusCode.INTERNAL,
+                        "the lease is revoked, but its key could not be read: "
+                                + EtcdException.causeOf(failure).getMessage());
+            }
+            return after.kvs().stream().anyMatch(key -> key.createRevision() == created) ? after : before;
         });
     }
 

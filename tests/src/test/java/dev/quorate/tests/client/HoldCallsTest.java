@@ -184,7 +184,8 @@ class HoldCallsTest {
                                 ? HoldCalls.servedBy(ann).release(new ReleaseRequest(key, created, lease))
                                 : ann.kv()
                                         .range(RangeRequest.of(key))
-                                        .thenCompose(found -> ann.leases().revoke(lease))));
+                                        .thenCompose(found -> ann.leases().revoke(lease))
+                                        .thenCompose(_ -> ann.kv().range(RangeRequest.of(key)))));
             }
             assertThat(member.leases().leases().join().ids()).containsExactlyInAnyOrder(1L, 2L);
             for (Services caller : List.of(ann, member.services().as(Caller.client("", "", "")))) {
