@@ -24,9 +24,11 @@ final class ClaimHold implements Hold {
         lost = scope.forUser(over);
     }
 
-    /** Tells the holder to stop, as a loss does, but keeps the key. */
+    /** Tells the holder to stop, as a loss does, unless it has closed this hold. Keeps the key. */
     void dismiss() {
-        over.complete(null);
+        if (!closed.get()) {
+            over.complete(null);
+        }
     }
 
     @Override

@@ -231,7 +231,7 @@ final class Context {
 
     private static QuorateException failure(Throwable failure, boolean write, String outage, boolean remote) {
         Throwable cause = EtcdException.causeOf(failure);
-        String detail = cause instanceof EtcdException known && !known.reason().isEmpty() ? known.reason() : outage;
+        String detail = cause instanceof EtcdException known ? detailOf(known, outage) : outage;
         if (Turns.isOverdue(cause) && !outage.isEmpty()) {
             detail += "; " + outage;
         }
@@ -244,5 +244,14 @@ final class Context {
             return new UnknownOutcomeException(IN_DOUBT + text, cause, remote);
         }
         return new QuorateException(text, cause, remote);
+    }
+
+    private static String detailOf(EtcdException failure, String outage) {
+        if (failure.is(EtcdError.DUPLICATE_KEY)) {
+            return "a branch may not put a key twice, or one that it deletes, also by a prefix";
+        } else if (failure.is(EtcdError.TOO_MANY_OPS)) {
+            return "split the transaction, or raise the store's max-txn-ops, which is 128 by default";
+        }
+        return failure.reason().isEmpty() ? outage : failure.reason();
     }
 }

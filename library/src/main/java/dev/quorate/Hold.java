@@ -43,7 +43,8 @@ public interface Hold extends AutoCloseable {
     boolean isHeld();
 
     /**
-     * Completes on the executor of the client when this hold is lost. It never completes after a timely close.
+     * Completes on the executor of the client when this hold is lost. It never completes after a timely {@link #close}.
+     * For a leader, it also completes when its task has ended.
      *
      * <p>Each callback and each {@code toCompletableFuture()} keeps some memory until the hold ends. To poll, call
      * {@link #isHeld}, or convert the stage once and keep the future.

@@ -57,7 +57,7 @@ final class Leadership implements Subscription, Tracked {
         return returned;
     }
 
-    private void run(Hold hold, CompletableFuture<Void> returned) {
+    private void run(ClaimHold hold, CompletableFuture<Void> returned) {
         try {
             if (hold.isHeld()) {
                 task.run(hold);
@@ -71,6 +71,7 @@ final class Leadership implements Subscription, Tracked {
                 scope.log.warn("gives up the leadership, because its task has failed", e);
             }
         } finally {
+            hold.dismiss(); // for work that the task has left running
             scope.user = null;
             returned.complete(null);
         }

@@ -45,6 +45,7 @@ final class QueuePlace {
     private final KeyValue own;
     private final Consumer<RangeResponse> onFirst;
     private final AtomicBoolean first = new AtomicBoolean();
+    private final AtomicBoolean warned = new AtomicBoolean();
     private volatile boolean behind;
 
     /**
@@ -96,6 +97,9 @@ final class QueuePlace {
                             gone.complete(null);
                         } else if (near && read.kvs().size() == 1) {
                             reportFirst(read.header(), read.header().revision());
+                        } else if (near) {
+                            warnOfKeyWithoutLease(
+                                    read.kvs().subList(1, read.kvs().size()));
                         }
                     });
         });
@@ -128,7 +132,7 @@ final class QueuePlace {
             return delay.thenCompose(over -> work.track(pool.awaitDeletion(own.key(), revision)));
         }
         List<KeyValue> ahead = keys.subList(1, keys.size());
-        ahead.stream().filter(key -> key.lease() == 0).findFirst().ifPresent(this::warnOfKeyWithoutLease);
+        warnOfKeyWithoutLease(ahead);
         return behind ? watchFromBehind(ahead.get(AHEAD_MAX - 1), revision) : watchFront(ahead, read.header());
     }
 
@@ -169,9 +173,14 @@ final class QueuePlace {
         }
     }
 
-    private void warnOfKeyWithoutLease(KeyValue key) {
-        log.warn("waits for the key " + WorkLog.quote(pool.stored(key.key()).toUtf8())
-                + ", which has no lease and never expires,"
-                + " because it was overwritten; delete it if its holder has ended");
+    private void warnOfKeyWithoutLease(List<KeyValue> ahead) {
+        for (KeyValue key : ahead) {
+            if (key.lease() == 0 && !warned.getAndSet(true)) {
+                log.warn("waits for the key "
+                        + WorkLog.quote(pool.stored(key.key()).toUtf8())
+                        + ", which has no lease and never expires, because it was overwritten; delete it if its"
+                        + " holder has ended, or use another name if the key is your data");
+            }
+        }
     }
 }

@@ -363,6 +363,18 @@ abstract class HoldCases extends QuorateCases {
     }
 
     @Test
+    void tellsWorkThatATaskLeavesRunningOfTheEndOfItsTerm() throws Exception {
+        CompletableFuture<Hold> term = new CompletableFuture<>();
+        try (Subscription _ = client.lead(name, "a", hold -> {
+            term.complete(hold);
+            new CountDownLatch(1).await();
+        })) {
+            assertThat(get(term).lost().toCompletableFuture()).isNotDone();
+        }
+        get(get(term).lost().toCompletableFuture());
+    }
+
+    @Test
     void aCandidateThatWaitsDeletesItsOverwrittenKey() throws Exception {
         Hold hold = client.lock(name);
         Subscription candidate = client.lead(name, "a", terms::add);

@@ -255,7 +255,7 @@ abstract class ReceiptCases extends QuorateCases {
                 .isExactlyInstanceOf(QuorateException.class)
                 .hasMessageContaining("is not the receipt of an update");
         assertThatThrownBy(() -> direct.txn().then(Txn.put("own", "")).commitOnce("own", TTL))
-                .hasMessageContaining("duplicate key");
+                .hasMessageContainingAll("duplicate key", "may not put a key twice");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> direct.txn().otherwise(Txn.get("count")).commitOnce("new", TTL));
         assertThatIllegalArgumentException().isThrownBy(() -> direct.txn().commitOnce("", TTL));
