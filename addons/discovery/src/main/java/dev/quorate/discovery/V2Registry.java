@@ -196,7 +196,14 @@ final class V2Registry implements Registry {
         }
         if (!(JsonTree.parse(response.body()) instanceof Map<?, ?> answer)) {
             throw new IOException("discovery: bad discovery endpoint"
-                    + (response.status() == NOT_FOUND ? " (its server needs --enable-v2)" : ""));
+                    + (response.status() == NOT_FOUND
+                            ? " (its server needs --enable-v2)"
+                            : " (it answers " + response.status() + ": "
+                                    + response.body()
+                                            .lines()
+                                            .findFirst()
+                                            .orElse("")
+                                            .replaceAll("(?<=.{300}).+", "...") + ")"));
         }
         return answer;
     }

@@ -146,7 +146,11 @@ public final class StartLine {
     }
 
     private static List<String> sorted(String text) {
-        return Stream.of(text.split(",")).sorted().distinct().toList();
+        return Stream.of(text.split(","))
+                .filter(item -> !item.isEmpty())
+                .sorted()
+                .distinct()
+                .toList();
     }
 
     private void add(String name, Object value) {

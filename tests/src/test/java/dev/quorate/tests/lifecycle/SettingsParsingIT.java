@@ -30,6 +30,9 @@ class SettingsParsingIT {
             Pattern.compile("\"([a-z0-9-]+)\":(\"(?:[^\"\\\\]|\\\\.)*\"|\\[[^\\]]*\\]|[^,}\\]]+)");
     private static final List<String> PROGRAM_FIELDS = List.of("ts", "caller", "max-cpu-available");
 
+    /** By default, etcd admits every web page, and Quorate none. */
+    private static final List<String> OTHER_DEFAULTS = List.of("cors", "host-whitelist");
+
     private static ServerJvm jvm;
 
     @TempDir
@@ -201,6 +204,7 @@ class SettingsParsingIT {
                     }
                 });
         fields.keySet().removeAll(PROGRAM_FIELDS);
+        fields.keySet().removeAll(OTHER_DEFAULTS);
         return fields;
     }
 }

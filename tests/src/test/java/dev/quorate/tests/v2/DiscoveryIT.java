@@ -35,7 +35,7 @@ class DiscoveryIT {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        service = V2Server.start(TestPrograms.quorate(), work.resolve("service"));
+        service = V2Server.start(TestPrograms.quorate(), work.resolve("service"), "--host-whitelist=*");
     }
 
     @AfterAll

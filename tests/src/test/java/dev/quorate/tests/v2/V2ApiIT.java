@@ -31,7 +31,7 @@ class V2ApiIT {
     @BeforeAll
     static void start() throws IOException, InterruptedException {
         real = V2Server.start(TestPrograms.oldEtcdProgramOrSkip("etcd"), work.resolve("real"));
-        quorate = V2Server.start(TestPrograms.quorate(), work.resolve("quorate"));
+        quorate = V2Server.start(TestPrograms.quorate(), work.resolve("quorate"), "--cors=*"); // as in etcd
     }
 
     @AfterAll
