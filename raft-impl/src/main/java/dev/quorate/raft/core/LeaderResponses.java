@@ -25,6 +25,7 @@ final class LeaderResponses {
 
     void handleAppendResponse(Message response, Progress progress) {
         progress.recentActive(true);
+        progress.answered(response.index());
         if (response.reject()) {
             handleRejection(response, progress);
         } else if (progress.maybeUpdate(response.index()) || endsProbing(response, progress)) {

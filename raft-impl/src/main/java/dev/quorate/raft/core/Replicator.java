@@ -3,7 +3,6 @@ package dev.quorate.raft.core;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.raft.core.tracker.Progress;
-import dev.quorate.raft.core.tracker.ProgressState;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.Snapshot;
@@ -41,8 +40,7 @@ final class Replicator {
         }
         LogView log = state.log();
         long prevIndex = progress.next() - 1;
-        boolean hasRoom = progress.state() != ProgressState.REPLICATE
-                || !progress.inflights().isFull();
+        boolean hasRoom = progress.hasRoom();
         List<Entry> entries = List.of();
         if (log.term(prevIndex) < 0) {
             List<Entry> dropped = log.droppedEntries(to, progress.next());

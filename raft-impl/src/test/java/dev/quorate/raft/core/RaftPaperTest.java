@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -511,5 +512,27 @@ final class RaftPaperTest {
         leader.acknowledge(2, 3);
 
         assertThat(leader.core.propose(List.of(Bytes.utf8("y")))).isEqualTo(StepResult.OK);
+    }
+
+    /** Not a rule of the paper: behind a slow link, the first copy is still on its way when heartbeats are answered. */
+    @Test
+    void sendsALargeProbeAgainOnlyOnceItIsKnownToBeLost() {
+        node.elect();
+        node.acknowledge(2, 2);
+        node.core.propose(List.of(Bytes.wrap(new byte[100_000])));
+        node.drain();
+        node.core.reportUnreachable(2);
+        Supplier<List<Message>> afterHeartbeat = () ->
+                node.step(Message.of(MessageType.HEARTBEAT_RESPONSE).from(2).term(node.core.term()));
+
+        assertThat(afterHeartbeat.get())
+                .singleElement()
+                .matches(append -> append.entries().size() == 1);
+        for (int i = 0; i < 3; i++) {
+            assertThat(afterHeartbeat.get())
+                    .singleElement()
+                    .matches(append -> append.index() == 2 && append.entries().isEmpty());
+        }
+        assertThat(node.acknowledge(2, 2)).anyMatch(append -> append.entries().size() == 1);
     }
 }

@@ -22,6 +22,9 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public final class Progress {
+    /** A probe up to this size is sent again whole, because that costs less than another round trip. */
+    private static final long SMALL_PROBE_BYTES = 1024;
+
     private final Inflights inflights;
     private ProgressState state = ProgressState.PROBE;
     private long match; // last entry up to which the logs are known to match
@@ -30,6 +33,7 @@ public final class Progress {
     private long pendingSnapshot; // in SNAPSHOT: index of the snapshot that was sent
     private boolean recentActive; // has responded since the last check of the quorum
     private boolean paused; // until the next heartbeat response
+    private boolean largeProbe; // in PROBE: it is unanswered, and may still be on its way
     private boolean learner;
 
     Progress(long match, long next, Inflights inflights, boolean learner) {
@@ -50,11 +54,13 @@ public final class Progress {
         copy.pendingSnapshot = pendingSnapshot;
         copy.recentActive = recentActive;
         copy.paused = paused;
+        copy.largeProbe = largeProbe;
         return copy;
     }
 
     private void become(ProgressState target) {
         paused = false;
+        largeProbe = false;
         pendingSnapshot = 0;
         state = target;
         inflights.reset();
@@ -98,12 +104,23 @@ public final class Progress {
                 paused = inflights.isFull();
             }
             case PROBE -> {
-                if (entries > 0) {
-                    paused = true;
-                }
+                largeProbe |= payloadBytes > SMALL_PROBE_BYTES;
+                paused |= entries > 0 || largeProbe;
             }
             case SNAPSHOT -> throw new IllegalStateException("an append is sent while a snapshot is in flight");
         }
+    }
+
+    /**
+     * Returns whether an append may have entries. Otherwise an empty one finds out whether the earlier ones were lost.
+     */
+    public boolean hasRoom() {
+        return state == ProgressState.REPLICATE ? !inflights.isFull() : !largeProbe;
+    }
+
+    /** Records a response to an append, with the index that it accepts or rejects. */
+    public void answered(long index) {
+        largeProbe &= index != next - 1;
     }
 
     /**
