@@ -12,15 +12,14 @@ import org.apiguardian.api.API;
  * The snapshots that a peer transport is receiving, at most one from each sender.
  *
  * <p>A sender that has lost power or network does not close its connection. Its transfer is aborted when the same
- * member starts another one, or when no data has arrived for {@link #SILENCE_NANOS_MAX}. The time that the receiver
- * needs to process received data does not count.
+ * member starts another one, or when no data has arrived for {@link #silenceNanos}. The time that the receiver needs to
+ * process received data does not count.
  *
  * <p>Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class IncomingSnapshots {
-    /** Time limit for the next data. Senders use the same limit for writes. */
-    public static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+    private static final long SILENCE_NANOS_MIN = TimeUnit.SECONDS.toNanos(60);
 
     private static final int COUNT_MAX = 4;
 
@@ -55,17 +54,18 @@ public final class IncomingSnapshots {
             this.silentSinceNanos = nowNanos;
         }
 
-        boolean isSilent(long nowNanos) {
+        long silentNanos(long nowNanos) {
             long received = transfer.receivedBytes();
             if (received != receivedBytes || !transfer.isAwaitingData()) {
                 receivedBytes = received;
                 silentSinceNanos = nowNanos;
             }
-            return nowNanos - silentSinceNanos >= SILENCE_NANOS_MAX;
+            return nowNanos - silentSinceNanos;
         }
     }
 
     private final LongSupplier clockNanos;
+    private final long silenceNanos;
     private final Map<Long, Progress> bySender = new HashMap<>();
 
     /**
@@ -73,8 +73,14 @@ public final class IncomingSnapshots {
      *
      * @param clockNanos monotonic clock
      */
-    public IncomingSnapshots(LongSupplier clockNanos) {
+    public IncomingSnapshots(LongSupplier clockNanos, PeerSockets sockets) {
         this.clockNanos = clockNanos;
+        silenceNanos = silenceNanos(sockets);
+    }
+
+    /** Returns the time limit for the next data. Senders use the same limit for writes. */
+    public static long silenceNanos(PeerSockets sockets) {
+        return sockets.atLeast(SILENCE_NANOS_MIN);
     }
 
     /**
@@ -108,9 +114,9 @@ public final class IncomingSnapshots {
     public synchronized void abortSilent() {
         long nowNanos = clockNanos.getAsLong();
         bySender.values().removeIf(one -> {
-            boolean silent = one.isSilent(nowNanos);
+            boolean silent = one.silentNanos(nowNanos) >= silenceNanos;
             if (silent) {
-                one.transfer.abort("no data for " + TimeUnit.NANOSECONDS.toSeconds(SILENCE_NANOS_MAX) + " s");
+                one.transfer.abort("no data for " + TimeUnit.NANOSECONDS.toSeconds(silenceNanos) + " s");
             }
             return silent;
         });

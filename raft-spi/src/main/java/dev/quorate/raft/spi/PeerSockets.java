@@ -17,4 +17,9 @@ public record PeerSockets(boolean reusePort, long readTimeoutNanos, long writeTi
     /** Defaults of etcd. */
     public static final PeerSockets DEFAULTS =
             new PeerSockets(false, TimeUnit.SECONDS.toNanos(5), TimeUnit.SECONDS.toNanos(5), "");
+
+    /** Returns a fixed timeout, or the longer of the configured ones if it would undercut that. */
+    public long atLeast(long fixedNanos) {
+        return Math.max(fixedNanos, Math.max(readTimeoutNanos, writeTimeoutNanos));
+    }
 }

@@ -8,10 +8,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class IncomingSnapshotsTest {
-    private static final long LIMIT = IncomingSnapshots.SILENCE_NANOS_MAX;
+    private static final long LIMIT = 100_000_000_000L; // configured, and longer than the fixed one
 
     private long nowNanos = Long.MAX_VALUE - LIMIT; // a monotonic clock may overflow
-    private final IncomingSnapshots incoming = new IncomingSnapshots(() -> nowNanos);
+    private final IncomingSnapshots incoming =
+            new IncomingSnapshots(() -> nowNanos, new PeerSockets(false, 1, LIMIT, ""));
 
     private static final class Transfer implements IncomingSnapshots.Transfer {
         private final List<String> aborted = new ArrayList<>();
@@ -46,7 +47,7 @@ class IncomingSnapshotsTest {
         advance(LIMIT - 1);
         assertThat(transfer.aborted).isEmpty();
         advance(1);
-        assertThat(transfer.aborted).containsExactly("no data for 60 s");
+        assertThat(transfer.aborted).containsExactly("no data for 100 s");
         advance(LIMIT);
         assertThat(transfer.aborted).hasSize(1);
     }

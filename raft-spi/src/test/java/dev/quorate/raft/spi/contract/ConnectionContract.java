@@ -3,8 +3,11 @@ package dev.quorate.raft.spi.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.raft.spi.Message;
+import dev.quorate.raft.spi.PeerIdentity;
 import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerSettings;
+import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.PeerTransportProvider;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.raft.spi.PeerUrl;
@@ -12,9 +15,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Contract of transports over network connections, in addition to {@link PeerTransportContract}. */
 public abstract class ConnectionContract extends PeerTransportContract {
@@ -138,5 +144,39 @@ public abstract class ConnectionContract extends PeerTransportContract {
         await("failure", () -> !b.recorder().failures().isEmpty());
         assertThat(b.recorder().failures()).containsExactly(failure);
         stop(b);
+    }
+
+    private Member behind(SlowRelay relay, long id, String address) {
+        long timeoutNanos = 2_000_000_000L;
+        String url = tls() == null ? relay.url() : relay.url().replace("http:", "https:");
+        PeerIdentity identity = new PeerIdentity(id, CLUSTER, List.of(url), "3.7.1", "3.0.0");
+        PeerSockets sockets = new PeerSockets(false, timeoutNanos, timeoutNanos, "");
+        return member(
+                new PeerSettings(identity, List.of(address), tls(), timeoutNanos, 32 << 20, sockets),
+                PeerObserver.NONE);
+    }
+
+    /** The first append fills all buffers for longer than the timeout. Of the second, even one part takes longer. */
+    @ParameterizedTest
+    @CsvSource({"16000000, 4000000", "270000, 40000"})
+    @Tag("slow")
+    void keepsItsStreamsWhileAnAppendTrickles(int bytes, int bytesPerSecond) throws IOException {
+        String ofA = freeAddress();
+        String ofB = freeAddress();
+        try (SlowRelay toA = new SlowRelay(ofA, bytesPerSecond);
+                SlowRelay toB = new SlowRelay(ofB, bytesPerSecond)) {
+            Member a = behind(toA, A, ofA);
+            Member b = behind(toB, B, ofB);
+            connect(a, b);
+            int losses = a.recorder().unreachable().size();
+            Message large = append(a, b, 0, bytes);
+            a.send(large);
+            await(
+                    "the append",
+                    () -> !b.recorder().messages().isEmpty()
+                            || a.recorder().unreachable().size() > losses);
+            assertThat(a.recorder().unreachable()).hasSize(losses);
+            assertThat(b.recorder().messages()).hasSize(1);
+        }
     }
 }

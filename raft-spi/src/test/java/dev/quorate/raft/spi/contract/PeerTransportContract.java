@@ -120,6 +120,10 @@ public abstract class PeerTransportContract {
                 tls(),
                 TimeUnit.SECONDS.toNanos(2),
                 1_572_864);
+        return member(settings, observer);
+    }
+
+    Member member(PeerSettings settings, PeerObserver observer) {
         Peers peers = open(settings, observer);
         Member member = new Member(settings, peers.transport(), peers.calls(), new Recorder());
         opened.add(member);
@@ -167,7 +171,7 @@ public abstract class PeerTransportContract {
                 .build();
     }
 
-    private static Message append(Member from, Member to, long index, int dataLength) {
+    static Message append(Member from, Member to, long index, int dataLength) {
         Entry entry = new Entry(7, index + 1, EntryType.NORMAL, Bytes.wrap(new byte[dataLength]));
         return Message.of(MessageType.APPEND)
                 .from(from.id())

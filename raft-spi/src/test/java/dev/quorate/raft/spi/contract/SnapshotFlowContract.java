@@ -10,6 +10,7 @@ import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.PeerIdentity;
 import dev.quorate.raft.spi.PeerSettings;
+import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.PeerTransport;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;
@@ -77,7 +78,8 @@ public abstract class SnapshotFlowContract {
     private PeerTransport open(long id, List<String> urls) {
         PeerSettings settings = new PeerSettings(
                 new PeerIdentity(id, 1, urls, "3.7.1", "3.0.0"), urls, null, TimeUnit.SECONDS.toNanos(2), 1_572_864);
-        return opening.open(settings, new IncomingSnapshots(() -> System.nanoTime() + skippedNanos.get()));
+        return opening.open(
+                settings, new IncomingSnapshots(() -> System.nanoTime() + skippedNanos.get(), settings.sockets()));
     }
 
     /** Receives messages immediately, but snapshots only after {@link #allowed}. */
@@ -308,7 +310,7 @@ public abstract class SnapshotFlowContract {
         assertThat(receiver.received).isEmpty();
         Boolean complete = null;
         for (int i = 0; complete == null && i < 60; i++) { // the silence may start after the first step
-            skippedNanos.addAndGet(IncomingSnapshots.SILENCE_NANOS_MAX);
+            skippedNanos.addAndGet(IncomingSnapshots.silenceNanos(PeerSockets.DEFAULTS));
             complete = receiver.received.poll(500, TimeUnit.MILLISECONDS);
         }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.peer;
 
+import dev.quorate.raft.spi.MessageType;
 import java.util.ArrayDeque;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -57,5 +58,11 @@ public final class PeerQueue {
     public synchronized void clear() {
         queue.clear();
         bytes = 0;
+    }
+
+    /** Drops the appends, and keeps all other messages. */
+    synchronized void dropAppends() {
+        queue.removeIf(queued -> queued.message().type() == MessageType.APPEND);
+        bytes = queue.stream().mapToLong(OutboundMessage::size).sum();
     }
 }

@@ -10,6 +10,7 @@ import dev.quorate.raft.spi.PeerTransport.SnapshotState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,6 +24,9 @@ import org.slf4j.Logger;
 public abstract class SnapshotSender {
     private static final Logger LOG = Logs.of(SnapshotSender.class);
     private static final int CHUNK_BYTES = 512 << 10; // each chunk costs a switch of threads
+
+    /** Least time limit for the response. The receiver checks and syncs the whole snapshot before it responds. */
+    public static final long RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(600);
 
     private final Message message;
     private final SnapshotState state;

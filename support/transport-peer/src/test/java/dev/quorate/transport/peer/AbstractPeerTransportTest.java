@@ -13,6 +13,7 @@ import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.PeerIdentity;
 import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerSettings;
+import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.PeerTransport.SnapshotState;
 import dev.quorate.raft.spi.PeerUrl;
 import java.io.ByteArrayInputStream;
@@ -91,7 +92,7 @@ class AbstractPeerTransportTest {
 
     /** Transport without network. Its event loop is the calling thread. */
     private static final class TestTransport extends AbstractPeerTransport<TestPeer> {
-        private final IncomingSnapshots incoming = new IncomingSnapshots(Nanos::now);
+        private final IncomingSnapshots incoming = new IncomingSnapshots(Nanos::now, PeerSockets.DEFAULTS);
         private final List<Bytes> snapshots = new ArrayList<>();
 
         TestTransport() {

@@ -21,6 +21,7 @@ final class AcceptedStream extends ServerCall.Listener<EncodedMessage> implement
         call.sendHeaders(identity.responseHeaders());
         call.request(Integer.MAX_VALUE); // no flow control: the event loop processes frames at once
         stream = new PeerStream(this, peer, false);
+        Arrivals.onServer(stream::resetSilence);
     }
 
     PeerStream stream() {

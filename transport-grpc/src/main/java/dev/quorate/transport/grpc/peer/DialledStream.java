@@ -33,13 +33,18 @@ final class DialledStream extends ClientCall.Listener<EncodedMessage> implements
         this.context = context;
         this.outcome = outcome;
         channel = context.channels().open(address);
-        call = channel.newCall(PeerMethods.MESSAGES, CallOptions.DEFAULT);
+        call = channel.newCall(
+                PeerMethods.MESSAGES, CallOptions.DEFAULT.withStreamTracerFactory(Arrivals.onClient(() -> {
+                    if (stream != null) {
+                        stream.resetSilence();
+                    }
+                })));
     }
 
     void dial() {
         timeout = context.loop()
                 .schedule(
-                        context.dialTimeoutNanos() + StreamKeepAlive.SILENCE_NANOS_MAX,
+                        context.dialTimeoutNanos() + context.sockets().readTimeoutNanos(),
                         () -> call.cancel(
                                 "timed out", null)); // a suspended process accepts connections but never responds
         call.start(this, context.identity().requestHeaders(peer.id()));

@@ -23,6 +23,7 @@ final class GrpcPeer extends RemotePeer {
     private static final String STREAM_NAME = "stream Messages";
 
     private final long messageBytesMax;
+    private final long readTimeoutNanos;
     private final ClockDriftCheck clockDrift;
     private final Dialer dialer;
     private final CallChannel callChannel;
@@ -34,6 +35,7 @@ final class GrpcPeer extends RemotePeer {
     GrpcPeer(long id, PeerContext context) {
         super(id, context.filter(), context.observer());
         this.messageBytesMax = context.messageBytesMax();
+        this.readTimeoutNanos = context.sockets().readTimeoutNanos();
         this.clockDrift = new ClockDriftCheck(id, context.observer());
         this.dialer = new Dialer(this, context);
         this.callChannel = new CallChannel(context.channels());
@@ -90,6 +92,10 @@ final class GrpcPeer extends RemotePeer {
 
     FrameWriter newWriter() {
         return new FrameWriter(urgent(), bulk());
+    }
+
+    StreamKeepAlive newKeepAlive() {
+        return new StreamKeepAlive(readTimeoutNanos);
     }
 
     FrameReader newReader(FrameReader.KeepAliveListener listener) {

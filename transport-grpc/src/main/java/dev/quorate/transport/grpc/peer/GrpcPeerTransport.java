@@ -59,13 +59,20 @@ final class GrpcPeerTransport extends AbstractPeerTransport<GrpcPeer> {
                 settings.dialTimeoutNanos(),
                 settings.sockets().localAddress());
         PeerContext opened = new PeerContext(
-                loop, channels, identity, filter(), observer, settings.dialTimeoutNanos(), settings.messageBytesMax());
+                loop,
+                channels,
+                identity,
+                filter(),
+                observer,
+                settings.sockets(),
+                settings.dialTimeoutNanos(),
+                settings.messageBytesMax());
         context = opened;
         PeerService service =
                 new PeerService(opened, id -> findOrAdd(id, List::of), handlers(), snapshotThreads(), incoming);
         try {
             for (PeerUrl url : urls) {
-                servers.add(PeerServer.listen(url, settings.tls(), loop, channels.resolver(), service));
+                servers.add(PeerServer.listen(url, settings.tls(), opened, service));
             }
         } catch (IOException | RuntimeException e) {
             servers.forEach(Server::shutdownNow);
@@ -120,7 +127,8 @@ final class GrpcPeerTransport extends AbstractPeerTransport<GrpcPeer> {
     }
 
     private void tick() {
-        boolean paused = Nanos.since(lastTickNanos) > StreamKeepAlive.SILENCE_NANOS_MAX / 2;
+        boolean paused =
+                Nanos.since(lastTickNanos) > TICK_NANOS + settings.sockets().readTimeoutNanos() / 3;
         lastTickNanos = Nanos.now();
         incoming.abortSilent();
         for (GrpcPeer peer : peers()) {

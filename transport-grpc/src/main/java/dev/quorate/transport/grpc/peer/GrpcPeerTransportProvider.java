@@ -39,7 +39,8 @@ public final class GrpcPeerTransportProvider implements PeerTransportProvider {
 
     @Override
     public Peers open(PeerSettings settings, PeerObserver observer) {
-        GrpcPeerTransport transport = new GrpcPeerTransport(settings, observer, new IncomingSnapshots(Nanos::now));
+        GrpcPeerTransport transport =
+                new GrpcPeerTransport(settings, observer, new IncomingSnapshots(Nanos::now, settings.sockets()));
         return new Peers(transport, transport);
     }
 

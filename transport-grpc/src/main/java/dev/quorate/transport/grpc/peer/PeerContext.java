@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc.peer;
 
 import dev.quorate.raft.spi.PeerObserver;
+import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.transport.peer.InboundMessageFilter;
 
 /**
@@ -20,5 +21,6 @@ record PeerContext(
         IdentityMetadata identity,
         InboundMessageFilter filter,
         PeerObserver observer,
+        PeerSockets sockets,
         long dialTimeoutNanos,
         long messageBytesMax) {}

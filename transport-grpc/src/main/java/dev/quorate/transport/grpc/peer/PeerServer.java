@@ -12,7 +12,6 @@ import io.netty.channel.unix.DomainSocketAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -20,24 +19,23 @@ import org.jspecify.annotations.Nullable;
 final class PeerServer {
     private static final int BACKLOG = 1024;
     private static final int CALLS_PER_CONNECTION_MAX = 1024;
-    private static final long HANDSHAKE_SECONDS_MAX = 10;
+    private static final long HANDSHAKE_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
 
     /** Detects clients that have lost power or network without closing their connection. */
     private static final long PING_SECONDS = 30;
 
-    private static final long PING_TIMEOUT_SECONDS = 20;
+    private static final long PING_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private PeerServer() {}
 
     /**
      * Starts to listen.
      *
-     * @param handshakes runs TLS handshake tasks, which may block
      * @throws IOException if the address is not available
      */
-    static Server listen(
-            PeerUrl url, @Nullable PeerTls tls, PeerEventLoop loop, Executor handshakes, PeerService service)
+    static Server listen(PeerUrl url, @Nullable PeerTls tls, PeerContext context, PeerService service)
             throws IOException {
+        PeerEventLoop loop = context.loop();
         SocketAddress address =
                 url.isUnix() ? new DomainSocketAddress(url.host()) : new InetSocketAddress(url.host(), url.port());
         if (address instanceof InetSocketAddress inet && inet.isUnresolved()) {
@@ -49,13 +47,14 @@ final class PeerServer {
                 .channelType(loop.serverChannelType(url.isUnix()))
                 .directExecutor()
                 .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
-                .handshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS)
+                .handshakeTimeout(Math.max(HANDSHAKE_NANOS_MIN, context.dialTimeoutNanos()), TimeUnit.NANOSECONDS)
                 .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(context.sockets().atLeast(PING_TIMEOUT_NANOS), TimeUnit.NANOSECONDS)
                 .flowControlWindow(ChannelFactory.WINDOW_BYTES)
                 .maxInboundMetadataSize(ChannelFactory.METADATA_BYTES_MAX)
                 .maxInboundMessageSize(ChannelFactory.MESSAGE_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
+                .addStreamTracerFactory(Arrivals.SERVER)
                 .addService(service.definition());
         if (url.isUnix()) {
             builder.withChildOption(ChannelOption.SO_KEEPALIVE, null); // set by gRPC, not supported here
@@ -64,7 +63,8 @@ final class PeerServer {
             KeepAliveOptions.timers().forEach(timer -> builder.withChildOption(timer, TcpKeepAlive.SECONDS));
         }
         if (url.tls() && tls != null) {
-            builder.protocolNegotiator(new TlsNegotiator(SslContexts.server(tls), handshakes));
+            builder.protocolNegotiator(new TlsNegotiator(
+                    SslContexts.server(tls), context.channels().resolver()));
         }
         try {
             return builder.build().start();

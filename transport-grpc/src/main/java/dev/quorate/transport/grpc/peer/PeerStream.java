@@ -27,7 +27,7 @@ final class PeerStream implements FrameReader.KeepAliveListener {
     private final boolean dialled;
     private final FrameWriter writer;
     private final FrameReader reader;
-    private final StreamKeepAlive keepAlive = new StreamKeepAlive();
+    private final StreamKeepAlive keepAlive;
     private boolean closed;
 
     /** Creates the stream of a call that both members have accepted. */
@@ -37,6 +37,7 @@ final class PeerStream implements FrameReader.KeepAliveListener {
         this.dialled = dialled;
         this.writer = peer.newWriter();
         this.reader = peer.newReader(this);
+        this.keepAlive = peer.newKeepAlive();
     }
 
     /** Returns whether this member has dialled. */
@@ -104,7 +105,7 @@ final class PeerStream implements FrameReader.KeepAliveListener {
         }
     }
 
-    /** Restarts the timeout for silence. */
+    /** Restarts the timeout for silence, for example because a part of a frame has arrived. */
     void resetSilence() {
         keepAlive.received();
     }

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc.peer;
 
+import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.transport.peer.Nanos;
+import dev.quorate.transport.peer.SnapshotSender;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -17,11 +19,6 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class SnapshotCall extends ClientCall.Listener<EncodedMessage> implements AutoCloseable {
-    private static final long WRITE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
-
-    /** The receiver checks and syncs the whole snapshot before it responds. */
-    private static final long RESPONSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(600);
-
     private final GrpcPeer peer;
     private final PeerContext context;
     private final ManagedChannel channel;
@@ -44,7 +41,7 @@ final class SnapshotCall extends ClientCall.Listener<EncodedMessage> implements 
     void open() throws IOException, InterruptedException {
         call.start(this, context.identity().requestHeaders(peer.id()));
         call.request(2);
-        await(() -> accepted, context.dialTimeoutNanos() + StreamKeepAlive.SILENCE_NANOS_MAX);
+        await(() -> accepted, context.dialTimeoutNanos() + context.sockets().readTimeoutNanos());
     }
 
     /**
@@ -53,7 +50,7 @@ final class SnapshotCall extends ClientCall.Listener<EncodedMessage> implements 
      * @throws IOException if the call has ended or the wait has timed out
      */
     void send(EncodedMessage message) throws IOException, InterruptedException {
-        await(call::isReady, WRITE_NANOS_MAX);
+        await(call::isReady, IncomingSnapshots.silenceNanos(context.sockets()));
         call.sendMessage(message);
     }
 
@@ -64,7 +61,7 @@ final class SnapshotCall extends ClientCall.Listener<EncodedMessage> implements 
      */
     void finish() throws IOException, InterruptedException {
         call.halfClose();
-        await(() -> status != null && status.isOk(), RESPONSE_NANOS_MAX);
+        await(() -> status != null && status.isOk(), context.sockets().atLeast(SnapshotSender.RESPONSE_NANOS));
     }
 
     private synchronized void await(BooleanSupplier condition, long nanosMax) throws IOException, InterruptedException {

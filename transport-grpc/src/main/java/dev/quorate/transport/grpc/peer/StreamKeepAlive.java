@@ -1,18 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc.peer;
 
+import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.transport.peer.Nanos;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Pings the other end of a stream and detects silence. Any received frame shows that the other end is alive. Confined
- * to the event loop.
+ * Pings the other end of a stream and detects silence. Any received byte shows that the other end is alive. Confined to
+ * the event loop.
  */
 final class StreamKeepAlive {
-    /** As in etcd. A stream is closed if it is silent for this time. */
-    static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
-
-    private static final long PING_INTERVAL_NANOS = SILENCE_NANOS_MAX / 3;
+    private final long silenceNanosMax;
+    private final long pingIntervalNanos;
 
     private long lastReceivedNanos = Nanos.now();
     private long lastPingNanos = lastReceivedNanos;
@@ -20,7 +18,12 @@ final class StreamKeepAlive {
     private boolean pingPending = true;
     private long pendingPong; // number of the ping to answer, 0 for none
 
-    /** Called when a frame has arrived. */
+    StreamKeepAlive(long silenceNanosMax) {
+        this.silenceNanosMax = silenceNanosMax;
+        pingIntervalNanos = Math.min(silenceNanosMax, PeerSockets.DEFAULTS.readTimeoutNanos()) / 3;
+    }
+
+    /** Called when data has arrived. */
     void received() {
         lastReceivedNanos = Nanos.now();
     }
@@ -37,10 +40,10 @@ final class StreamKeepAlive {
 
     /** Schedules a ping if one is due. Returns false if the other end was silent for too long. */
     boolean tick() {
-        if (Nanos.since(lastReceivedNanos) > SILENCE_NANOS_MAX) {
+        if (Nanos.since(lastReceivedNanos) > silenceNanosMax) {
             return false;
         }
-        if (!pingPending && Nanos.since(lastPingNanos) >= PING_INTERVAL_NANOS) {
+        if (!pingPending && Nanos.since(lastPingNanos) >= pingIntervalNanos) {
             pingPending = true;
             pingNumber++;
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.raft.spi.PeerIdentity;
 import dev.quorate.raft.spi.PeerObserver;
+import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.contract.Recorder;
 import dev.quorate.transport.peer.InboundMessageFilter;
 import io.grpc.Status;
@@ -49,8 +50,15 @@ class PeerStreamTest {
         PeerIdentity identity = new PeerIdentity(1, 1, List.of(), "3.7.1", "3.0.0");
         InboundMessageFilter filter = new InboundMessageFilter(1);
         filter.open(new Recorder());
-        PeerContext context =
-                new PeerContext(loop, channels, new IdentityMetadata(identity), filter, PeerObserver.NONE, 1, 1_000);
+        PeerContext context = new PeerContext(
+                loop,
+                channels,
+                new IdentityMetadata(identity),
+                filter,
+                PeerObserver.NONE,
+                PeerSockets.DEFAULTS,
+                1,
+                1_000);
         GrpcPeer peer = new GrpcPeer(2, context);
         ExhaustedCall call = new ExhaustedCall();
         peer.streamOpened(new PeerStream(call, peer, true)); // sends a ping

@@ -42,9 +42,6 @@ final class HttpPeerTransport extends AbstractPeerTransport<HttpPeer> implements
     private static final int STOP_SECONDS_MAX = 5;
     private static final long TICK_MILLIS = 500;
 
-    /** Time limit for connections without a request. Streams are never idle, because heartbeats are sent on them. */
-    private static final int IDLE_SECONDS_MAX = 300;
-
     private static final int HEADER_BYTES_MAX = 1 << 20;
     private static final int CHUNK_BYTES_MAX = 128 << 10;
 
@@ -96,7 +93,9 @@ final class HttpPeerTransport extends AbstractPeerTransport<HttpPeer> implements
                 .setMaxInitialLineLength(HEADER_BYTES_MAX)
                 .setMaxHeaderSize(HEADER_BYTES_MAX)
                 .setMaxChunkSize(CHUNK_BYTES_MAX)
-                .setIdleTimeout(IDLE_SECONDS_MAX)
+                // Streams carry heartbeats. The longest silence is the last sync of a snapshot.
+                .setIdleTimeout(PeerNetwork.millis(settings.sockets().atLeast(SnapshotSender.RESPONSE_NANOS)))
+                .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)
                 .setReusePort(settings.sockets().reusePort())
                 .setHttp2ClearTextEnabled(false);
         options.setTcpKeepAliveIdleSeconds(TcpKeepAlive.SECONDS).setTcpKeepAliveIntervalSeconds(TcpKeepAlive.SECONDS);

@@ -39,7 +39,8 @@ public final class HttpPeerTransportProvider implements PeerTransportProvider {
 
     @Override
     public Peers open(PeerSettings settings, PeerObserver observer) {
-        HttpPeerTransport transport = new HttpPeerTransport(settings, observer, new IncomingSnapshots(Nanos::now));
+        HttpPeerTransport transport =
+                new HttpPeerTransport(settings, observer, new IncomingSnapshots(Nanos::now, settings.sockets()));
         return new Peers(transport, transport);
     }
 

@@ -4,7 +4,9 @@ package dev.quorate.transport.http.peer;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
+import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
+import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.PeerTransport.SnapshotState;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.SnapshotSender;
@@ -31,11 +33,6 @@ final class HttpSnapshotSender extends SnapshotSender {
     /** Lets this thread and the event loop each work while the other waits for a CPU. */
     private static final int CHUNKS_IN_FLIGHT_MAX = 8;
 
-    static final long WRITE_SECONDS_MAX = 60;
-
-    /** The receiver checks and syncs the whole snapshot before it responds. */
-    private static final long RESPONSE_SECONDS_MAX = 600;
-
     private final HttpPeer peer;
     private final PeerContext context;
 
@@ -47,18 +44,20 @@ final class HttpSnapshotSender extends SnapshotSender {
 
     @Override
     protected void send(Message snapshot, InputStream content) throws IOException, InterruptedException {
-        HttpClientRequest request = await(connect(), WRITE_SECONDS_MAX);
+        PeerSockets sockets = context.network().sockets();
+        long writeNanos = IncomingSnapshots.silenceNanos(sockets);
+        HttpClientRequest request = await(connect(), writeNanos);
         boolean saved = false;
         try {
             Future<HttpClientResponse> response = request.response();
             ProtoWriter header = new ProtoWriter(1024);
             StreamEncoder.writeMessage(header, snapshot);
-            await(write(request, PeerResponses.buffer(header.toBytes())), WRITE_SECONDS_MAX);
+            await(write(request, PeerResponses.buffer(header.toBytes())), writeNanos);
             ArrayDeque<Future<Void>> inFlight = new ArrayDeque<>();
             copy(content, chunk -> {
                 inFlight.add(write(request, PeerResponses.buffer(chunk)));
                 if (inFlight.size() >= CHUNKS_IN_FLIGHT_MAX) {
-                    await(inFlight.remove(), WRITE_SECONDS_MAX);
+                    await(inFlight.remove(), writeNanos);
                 }
             });
             Future<String> failure = response.compose(received -> received.body()
@@ -66,10 +65,10 @@ final class HttpSnapshotSender extends SnapshotSender {
                             ? ""
                             : received.statusCode() + " " + body.toString().strip()));
             for (Future<Void> written : inFlight) { // on a slow link, all of them together may exceed the timeout
-                await(written, WRITE_SECONDS_MAX);
+                await(written, writeNanos);
             }
-            await(onEventLoop(request::end), WRITE_SECONDS_MAX);
-            throwIfFailed(await(failure, RESPONSE_SECONDS_MAX));
+            await(onEventLoop(request::end), writeNanos);
+            throwIfFailed(await(failure, sockets.atLeast(RESPONSE_NANOS)));
             saved = true;
         } finally {
             if (!saved) {
@@ -117,15 +116,15 @@ final class HttpSnapshotSender extends SnapshotSender {
         return request.putHeader("Content-Type", "application/octet-stream").setChunked(true);
     }
 
-    private static <T> T await(Future<T> future, long secondsMax) throws IOException, InterruptedException {
+    private static <T> T await(Future<T> future, long nanosMax) throws IOException, InterruptedException {
         CompletableFuture<T> result = future.toCompletionStage().toCompletableFuture();
         try {
-            return result.get(secondsMax, TimeUnit.SECONDS);
+            return result.get(nanosMax, TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
             throw new IOException(FailureText.of(cause), cause);
         } catch (TimeoutException e) {
-            throw new IOException("no progress for " + secondsMax + " s", e);
+            throw new IOException("no progress for " + TimeUnit.NANOSECONDS.toSeconds(nanosMax) + " s", e);
         }
     }
 }

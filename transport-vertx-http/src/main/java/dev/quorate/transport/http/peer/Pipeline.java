@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.http.peer;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.MessageBytes;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.LocalIdentity;
 import dev.quorate.transport.peer.OutboundMessage;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /**
@@ -22,7 +25,6 @@ final class Pipeline {
     static final String NAME = "pipeline";
 
     private static final Logger LOG = Logs.of(Pipeline.class);
-    private static final long RESPONSE_MILLIS_MAX = TimeUnit.SECONDS.toMillis(5);
 
     private final HttpPeer peer;
     private final PeerNetwork network;
@@ -50,8 +52,7 @@ final class Pipeline {
                 .compose(request -> {
                     identity.addTo(request.headers());
                     request.putHeader("Content-Type", "application/protobuf");
-                    request.idleTimeout(RESPONSE_MILLIS_MAX);
-                    return request.send(PeerResponses.buffer(writer.toBytes()));
+                    return send(request, writer.toBytes());
                 })
                 .compose(response -> response.body().map(body -> failureOf(response, body.toString())))
                 .onComplete(result -> {
@@ -70,6 +71,20 @@ final class Pipeline {
                         peer.posted(size);
                     }
                 });
+    }
+
+    /** Restarts the timeout whenever a piece of the body has left. */
+    private Future<HttpClientResponse> send(HttpClientRequest request, Bytes body) {
+        request.putHeader("Content-Length", Integer.toString(body.length())).idleTimeout(network.patienceMillis());
+        for (Buffer piece : PeerResponses.pieces(body)) {
+            request.write(piece).onSuccess(_ -> {
+                if (!request.response().isComplete()) {
+                    request.idleTimeout(network.patienceMillis());
+                }
+            });
+        }
+        request.end();
+        return request.response();
     }
 
     /** Returns the failure that a response reports; empty for success. */

@@ -22,7 +22,6 @@ import org.slf4j.Logger;
 final class Prober {
     private static final Logger LOG = Logs.of(Prober.class);
     private static final long INTERVAL_MILLIS = (PeerNetwork.KEEP_ALIVE_SECONDS - 1) * 1_000L; // reuses its connection
-    private static final long RESPONSE_MILLIS_MAX = 5_000;
     private static final Pattern NOW = Pattern.compile("\"Now\":\"([^\"]+)\"");
 
     private final HttpPeer peer;
@@ -55,7 +54,7 @@ final class Prober {
         network.request(network.requests(), url, HttpMethod.GET, "/raft/probing")
                 .compose(request -> {
                     identity.addTo(request.headers());
-                    request.idleTimeout(RESPONSE_MILLIS_MAX);
+                    request.idleTimeout(network.patienceMillis());
                     long startNanos = Nanos.now();
                     return request.send()
                             .compose(response -> response.body().map(body -> {
