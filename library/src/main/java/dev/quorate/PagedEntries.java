@@ -63,6 +63,7 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
         RangeRequest request =
                 RangeRequest.builder(rest).limit(limit).revision(at).build();
         RangeResponse response;
+        long beganNanos = context.scheduler().nanos();
         try {
             response = call.read(() -> context.kv().range(request));
         } catch (QuorateException e) {
@@ -78,7 +79,7 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
         more = response.more() && !page.isEmpty();
         if (more) {
             rest = new KeyRange(page.getLast().key().concat(ZERO), rest.end());
-            limit = PageSizes.after(page);
+            limit = PageSizes.after(page, context.scheduler().nanos() - beganNanos);
         } else {
             retention.release();
         }

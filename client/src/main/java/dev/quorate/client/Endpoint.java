@@ -3,6 +3,7 @@ package dev.quorate.client;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.memory.ResponseMemory;
 import dev.quorate.api.rpc.Method;
 import dev.quorate.client.channel.CallOptions;
@@ -24,6 +25,9 @@ final class Endpoint {
 
     /** Time of the last response to a call that requires a leader. */
     volatile long heardNanos;
+
+    /** Whether bytes of any response have arrived since the last probe began. */
+    volatile boolean receiving;
 
     /** Time before which round robin prefers the other endpoints. */
     volatile long avoidedUntilNanos;
@@ -105,7 +109,10 @@ final class Endpoint {
         return true;
     }
 
-    /** Sends a call that a member answers at once, unless it is frozen. Returns its failure. */
+    /**
+     * Sends a call that a member answers at once, unless it is frozen. Returns its failure. A timeout is none if bytes
+     * have arrived meanwhile, because the answer waits behind them.
+     */
     CompletableFuture<@Nullable EtcdException> probe(Method<?, ?> method, Map<String, String> metadata) {
         Probe started;
         synchronized (this) {
@@ -114,13 +121,14 @@ final class Endpoint {
             }
             started = new Probe();
             probe = started;
+            receiving = false;
         }
         CallOptions options = new CallOptions(metadata, PROBE_NANOS, ResponseMemory.UNLIMITED);
         channel.start(method, options, Bytes.EMPTY, started);
         return started.result;
     }
 
-    private static final class Probe implements Channel.Listener {
+    private final class Probe implements Channel.Listener {
         final CompletableFuture<@Nullable EtcdException> result = new CompletableFuture<>();
 
         @Override
@@ -128,7 +136,8 @@ final class Endpoint {
 
         @Override
         public void onEnd(@Nullable EtcdException failure, boolean unprocessed) {
-            result.complete(failure);
+            boolean queued = receiving && failure != null && failure.code() == StatusCode.DEADLINE_EXCEEDED;
+            result.complete(queued ? null : failure);
         }
     }
 }

@@ -16,12 +16,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Renewals of many leases on one stream. A lease has at most one request in flight. Callers who come meanwhile share
  * the next one, so a response always proves a renewal after the call.
  *
- * <p>Without a response within 500 ms, a renewal is retried on the next endpoint or on a new connection.
+ * <p>Without a response within 500 ms, or twice the time that the last one took, a renewal is retried on the next
+ * endpoint or on a new connection.
  */
 @SuppressWarnings("UndefinedEquals") // the sets hold futures by their identity
 final class Renewals extends Exchange {
@@ -30,6 +32,10 @@ final class Renewals extends Exchange {
 
     private final Map<Long, Set<CompletableFuture<LeaseKeepAliveResponse>>> sent = new LinkedHashMap<>();
     private final Map<Long, Set<CompletableFuture<LeaseKeepAliveResponse>>> waiting = new LinkedHashMap<>();
+
+    private long silentSinceNanos;
+    private long lastTookNanos;
+    private long shortestTtlNanos = Long.MAX_VALUE;
 
     Renewals(Calls calls) {
         super(calls, LeaseMethods.KEEP_ALIVE, calls.session().settings.retries());
@@ -77,6 +83,7 @@ final class Renewals extends Exchange {
             sent.put(id, waiting.remove(id));
             send(LeaseMethods.KEEP_ALIVE.request().encode(new LeaseKeepAliveRequest(id)));
             if (sent.size() == 1) {
+                silentSinceNanos = scheduler.nanos();
                 awaitResponse(patienceNanos());
             }
         }
@@ -85,7 +92,8 @@ final class Renewals extends Exchange {
     /** Short enough to save a lease of a few seconds. It grows if all members are slow. */
     @Override
     long patienceNanos() {
-        return sent.isEmpty() ? UNUSED_NANOS : PATIENCE_NANOS << Math.min(silentRounds(), 4);
+        long learned = Math.min(2 * lastTookNanos, shortestTtlNanos / 4);
+        return sent.isEmpty() ? UNUSED_NANOS : Math.max(learned, PATIENCE_NANOS << Math.min(silentRounds(), 4));
     }
 
     @Override
@@ -114,6 +122,11 @@ final class Renewals extends Exchange {
     void onResponse(Bytes message) {
         LeaseKeepAliveResponse response = LeaseMethods.KEEP_ALIVE.response().decode(message);
         Set<CompletableFuture<LeaseKeepAliveResponse>> callers = sent.remove(response.id());
+        lastTookNanos = scheduler.nanos() - silentSinceNanos;
+        silentSinceNanos += lastTookNanos;
+        if (response.ttlSeconds() > 0) {
+            shortestTtlNanos = Math.min(shortestTtlNanos, TimeUnit.SECONDS.toNanos(response.ttlSeconds()));
+        }
         accepted();
         sendIfDue(response.id());
         awaitResponse(patienceNanos());

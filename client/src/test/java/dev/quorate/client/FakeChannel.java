@@ -17,7 +17,7 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Channel to a member of a {@link FakeCluster}. Each message takes a millisecond. */
+/** Channel to a member of a {@link FakeCluster}. */
 final class FakeChannel implements Channel {
     enum State {
         UP,
@@ -31,6 +31,7 @@ final class FakeChannel implements Channel {
     final List<FakeCall> calls = new ArrayList<>(); // all that were ever started
     final Queue<Consumer<FakeCall>> script = new ArrayDeque<>(); // each element takes one call instead of the cluster
     State state = State.UP;
+    int millisOneWay = 1;
     int connects;
     boolean closed;
 
@@ -79,7 +80,7 @@ final class FakeChannel implements Channel {
     }
 
     private void later(Runnable work) {
-        time.after(1, () -> {
+        time.after(millisOneWay, () -> {
             if (state == State.FROZEN) {
                 afterThaw.add(work);
             } else {

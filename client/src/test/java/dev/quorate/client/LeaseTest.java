@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.inbound.Leases;
+import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.client.FakeChannel.State;
 import dev.quorate.recipe.LeaseKeeper;
 import java.util.List;
@@ -141,5 +142,20 @@ class LeaseTest {
         assertThat(cluster.a.open()).hasSize(1000);
         cluster.time.pass(31_000);
         assertThat(cluster.a.open()).isEmpty();
+    }
+
+    @Test
+    void keepsItsStreamOnceItKnowsThatRenewalsTakeLonger() {
+        long id = cluster.await(client.leases().grant(new LeaseGrantRequest(FakeCluster.TTL_SECONDS, 0)), 10)
+                .id();
+        List<FakeChannel> members = List.of(cluster.a, cluster.b, cluster.c);
+        members.forEach(member -> member.millisOneWay = 300);
+        cluster.await(client.leases().keepAlive(id), 10_000);
+        int calls = members.stream().mapToInt(member -> member.calls.size()).sum();
+        for (int i = 0; i < 5; i++) {
+            cluster.await(client.leases().keepAlive(id), 10_000);
+        }
+        assertThat(members.stream().mapToInt(member -> member.calls.size()).sum())
+                .isEqualTo(calls);
     }
 }

@@ -229,6 +229,7 @@ public final class LocalView implements AutoCloseable {
         if (ended.isDone()) {
             return;
         }
+        long beganNanos = scheduler.nanos();
         CompletableFuture<RangeResponse> call = services.kv()
                 .range(RangeRequest.builder(new KeyRange(listing.nextKey, range.end()))
                         .revision(listing.revision)
@@ -239,6 +240,7 @@ public final class LocalView implements AutoCloseable {
             if (ended.isDone()) {
                 return;
             } else if (failure == null) {
+                listing.add(page, scheduler.nanos() - beganNanos);
                 onPage(listing, page);
             } else {
                 onFailure(listing, EtcdException.causeOf(failure));
@@ -264,7 +266,6 @@ public final class LocalView implements AutoCloseable {
     }
 
     private void onPage(Listing listing, RangeResponse page) {
-        listing.add(page);
         listedKeys = Math.max(listedKeys, listing.count);
         if (page.more()) {
             read(listing);
@@ -423,7 +424,7 @@ public final class LocalView implements AutoCloseable {
             return latest == null ? null : new Event(EventType.PUT, latest, null);
         }
 
-        void add(RangeResponse page) {
+        void add(RangeResponse page, long tookNanos) {
             if (revision == 0) {
                 revision = page.header().revision();
                 clusterId = page.header().clusterId();
@@ -441,7 +442,7 @@ public final class LocalView implements AutoCloseable {
             }
             count += page.kvs().size();
             if (page.more()) {
-                limit = PageSizes.after(page.kvs());
+                limit = PageSizes.after(page.kvs(), tookNanos);
                 nextKey = page.kvs().getLast().key().concat(KeyRange.FROM_KEY);
             } else {
                 deleteBefore(null);

@@ -99,7 +99,7 @@ public record Participants(Bytes name) {
                 KeyRange rest = new KeyRange(page.kvs().getLast().key().concat(KeyRange.FROM_KEY), range().end());
                 RangeRequest next = RangeRequest.builder(rest)
                         .revision(request.revision())
-                        .limit(PageSizes.after(page.kvs()))
+                        .limit(PageSizes.after(page.kvs(), 0))
                         .build();
                 scan(kv, next, found, steps, result);
             } else {

@@ -235,7 +235,7 @@ class ClaimPoolTest {
         store.calls = 0;
         first.release();
         assertThat(second.isHeld()).isTrue();
-        assertThat(store.calls).isEqualTo(2); // the read and the revocation of the holder
+        assertThat(store.calls).isEqualTo(3); // the revocation of the holder, between two reads of its own member
     }
 
     @Test

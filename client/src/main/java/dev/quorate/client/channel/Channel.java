@@ -57,7 +57,7 @@ public interface Channel extends AutoCloseable {
 
     /** Receives the results of a call, one at a time and maybe before {@link #start} returns. Must not block. */
     interface Listener {
-        /** Learns of a further part of the next response of a stream, if the channel can measure that. */
+        /** Learns that a part of the next response has arrived. A channel may leave out parts, or their size. */
         default void onArriving(long bytes) {}
 
         /** Receives a response. */

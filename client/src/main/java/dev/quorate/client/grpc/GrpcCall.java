@@ -36,7 +36,10 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
     private static final Pattern REFUSED = Pattern.compile(
             "RST_STREAM closed stream\\. HTTP/2 error code: REFUSED_STREAM|(Abrupt )?GOAWAY closed \\w+ stream");
 
-    /** The same for a stream that came too late for its connection. */
+    /**
+     * The same for a stream that came too late for its connection, if its headers were not written: they precede the
+     * request on the socket.
+     */
     private static final Pattern TOO_LATE =
             Pattern.compile("GOAWAY shut down transport|Stream IDs have been exhausted");
 
@@ -260,11 +263,11 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
         return text.lines().findFirst().map(line -> line + ": ").orElse("") + FailureText.of(cause);
     }
 
-    /** Counts the only response of a call while it arrives, and fails the call when the reservation has no room. */
+    /** Reports a part of a response. The only response of a call must fit into its reservation. */
     private void arrived(long bytes) {
-        if (!isUnary()) {
+        if (!isUnary() || options.memory().tryUse(bytes)) {
             deliver(() -> listener.onArriving(bytes));
-        } else if (!options.memory().tryUse(bytes)) {
+        } else {
             end(
                     method.idempotent()
                             ? EtcdError.REQUEST_TOO_MANY_REQUESTS.exception()

@@ -10,6 +10,7 @@ import dev.quorate.spi.Store;
 import dev.quorate.spi.StoreOptions;
 import dev.quorate.spi.StoreProvider;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -38,6 +39,9 @@ public final class RemoteProvider implements StoreProvider {
             throw new IllegalArgumentException("TLS options have no effect on http://; use https://");
         }
         GrpcSettings usual = GrpcSettings.DEFAULTS;
+        // grpc-java also makes the ping's timeout that of the socket, which must not end a call before its limit.
+        GrpcSettings.Pings pings = new GrpcSettings.Pings(
+                usual.pings().after(), Collections.max(List.of(usual.pings().timeout(), options.timeLimit())), false);
         ClientKeys keys = new ClientKeys(options.tls());
         System.Logger log = System.getLogger(RemoteServices.class.getName());
         Supplier<ServerTrust> trust = tls ? ServerTrust.of(options.tls(), log) : null;
@@ -45,7 +49,7 @@ public final class RemoteProvider implements StoreProvider {
                 keys.read(),
                 trust == null ? List.of() : List.of(trust.get()),
                 usual.connectTimeout(),
-                usual.pings(),
+                pings,
                 Integer.MAX_VALUE, // the server decides, as an embedded one does
                 usual.receiveBytesMax());
         RemoteSettings settings = RemoteSettings.defaults()

@@ -2,6 +2,7 @@
 package dev.quorate.client.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
@@ -18,12 +19,18 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +46,11 @@ class LateCallTest {
     private static final int DATA = 0;
     private static final byte[] EMPTY_SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
     private static final byte[] GOAWAY_AFTER_NO_STREAM = {0, 0, 8, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0};
+
+    private static final byte[] GOAWAY_AFTER_ANY_STREAM =
+            HexFormat.of().parseHex("000008070000000000" + "7fffffff00000000");
+    private static final byte[] LARGE_WINDOWS =
+            HexFormat.of().parseHex("000006040000000000" + "000440000000" + "000004080000000000" + "40000000");
 
     private record End(StatusCode code, boolean unprocessed) {}
 
@@ -124,6 +136,41 @@ class LateCallTest {
         }
     }
 
+    /** The socket is full, so grpc-java has begun some of the calls, but not written their headers. */
+    @Test
+    void isUnprocessedAfterAGoAwayOnlyIfTheServerNeverGetsIt() throws Exception {
+        List<CompletableFuture<End>> ends = new ArrayList<>(List.of(put()));
+        Set<Integer> received = new HashSet<>(Set.of(3)); // the first stream ID of grpc-java
+        try (Socket server = accept()) {
+            server.getOutputStream().write(LARGE_WINDOWS);
+            awaitRequest(server);
+            while (ends.size() < 24) {
+                ends.add(put(Bytes.wrap(new byte[1 << 20])));
+                Thread.sleep(10);
+            }
+            server.getOutputStream().write(GOAWAY_AFTER_ANY_STREAM);
+            server.shutdownOutput();
+            CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new)).get();
+            DataInputStream frames = new DataInputStream(server.getInputStream());
+            assertThatIOException()
+                    .isThrownBy(() -> {
+                        while (true) {
+                            int length = frames.readInt() >>> 8;
+                            frames.skipNBytes(1);
+                            received.add(frames.readInt());
+                            frames.skipNBytes(length);
+                        }
+                    })
+                    .isInstanceOf(EOFException.class);
+        }
+        assertThat(received).hasSizeGreaterThan(1);
+        for (int call = 0; call < ends.size(); call++) {
+            assertThat(ends.get(call).get().unprocessed() && received.contains(2 * call + 3))
+                    .as("call %d", call)
+                    .isFalse();
+        }
+    }
+
     private Socket accept() throws IOException {
         Socket server = port.accept();
         server.setSoTimeout(30_000);
@@ -132,9 +179,13 @@ class LateCallTest {
     }
 
     private CompletableFuture<End> put() {
+        return put(Bytes.EMPTY);
+    }
+
+    private CompletableFuture<End> put(Bytes request) {
         CompletableFuture<End> end = new CompletableFuture<>();
         CallOptions options = new CallOptions(Map.of(), 0, ResponseMemory.UNLIMITED);
-        channel.start(KvMethods.PUT, options, Bytes.EMPTY, new Channel.Listener() {
+        channel.start(KvMethods.PUT, options, request, new Channel.Listener() {
             @Override
             public void onResponse(Bytes response) {}
 

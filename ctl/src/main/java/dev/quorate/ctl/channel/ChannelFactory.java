@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Opens the channels of the command line.
  *
  * @param clock source of the time
+ * @param dialNanos time limit for connecting to one address; raised to 5 s
  * @param keepAliveNanos silence after which the client pings a server that has calls; raised to 10 s
  * @param keepAliveTimeoutNanos time limit of that ping; raised to 1 s
  * @param sendMax largest request in bytes
@@ -27,15 +28,22 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public record ChannelFactory(
-        Clock clock, Certificates tls, long keepAliveNanos, long keepAliveTimeoutNanos, int sendMax, int receiveMax) {
+        Clock clock,
+        Certificates tls,
+        long dialNanos,
+        long keepAliveNanos,
+        long keepAliveTimeoutNanos,
+        int sendMax,
+        int receiveMax) {
     /** Applies the minimums. Servers close connections that ping more often. */
     public ChannelFactory {
+        dialNanos = Math.clamp(dialNanos, 5_000_000_000L, Integer.MAX_VALUE * 1_000_000L);
         keepAliveNanos = Math.max(keepAliveNanos, 10_000_000_000L);
         keepAliveTimeoutNanos = Math.max(keepAliveTimeoutNanos, 1_000_000_000L);
     }
 
     public ChannelFactory withTls(Certificates other) {
-        return new ChannelFactory(clock, other, keepAliveNanos, keepAliveTimeoutNanos, sendMax, receiveMax);
+        return new ChannelFactory(clock, other, dialNanos, keepAliveNanos, keepAliveTimeoutNanos, sendMax, receiveMax);
     }
 
     /**

@@ -3,10 +3,12 @@ package dev.quorate.ctl.channel;
 
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.function.IntConsumer;
 
 /** Reads the frames of a server, and checks their lengths. */
 final class FrameReader {
@@ -18,6 +20,7 @@ final class FrameReader {
     private static final int HEADER_BLOCK_MAX = 1 << 20;
 
     private final DataInputStream in;
+    private final IntConsumer onProgress;
 
     // The last frame. Its payload has no padding, and its length has. The next frame overwrites the payload.
     int type;
@@ -27,7 +30,9 @@ final class FrameReader {
     ByteBuffer payload = ByteBuffer.allocate(0);
     Map<String, String> headers = Map.of();
 
-    FrameReader(InputStream in) {
+    /** @param onProgress gets the stream of a frame whenever a part of that has arrived */
+    FrameReader(InputStream in, IntConsumer onProgress) {
+        this.onProgress = onProgress;
         this.in = new DataInputStream(in);
     }
 
@@ -66,7 +71,14 @@ final class FrameReader {
             throw new IOException("frame of " + length + " bytes is too large");
         }
         byte[] bytes = length <= payload.capacity() ? payload.array() : new byte[length];
-        in.readFully(bytes, 0, length);
+        for (int filled = 0; filled < length; ) {
+            int count = in.read(bytes, filled, length - filled);
+            if (count < 0) {
+                throw new EOFException();
+            }
+            filled += count;
+            onProgress.accept(stream);
+        }
         boolean padded = type <= Frames.HEADERS && (flags & PADDED) != 0;
         int start = (padded ? 1 : 0) + (type == Frames.HEADERS && (flags & PRIORITY) != 0 ? 5 : 0);
         int content = length - start - (padded && length > 0 ? bytes[0] & 0xFF : 0);

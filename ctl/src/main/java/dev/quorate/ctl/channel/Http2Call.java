@@ -271,6 +271,13 @@ final class Http2Call implements Channel.Call, Runnable {
         channel.post(this);
     }
 
+    /** Called on the thread of the channel. */
+    void reportProgress() {
+        if (!reported) {
+            listener.onArriving(0);
+        }
+    }
+
     /** Passes the allowed responses to the listener, and then the end. */
     @Override
     public void run() {

@@ -34,8 +34,8 @@ final class Http2Connection {
     private static final int WINDOW = 1 << 24;
     private static final int BATCH_BYTES = 1 << 16;
     private static final int CONTROL_BYTES_MAX = 1 << 20;
-    private static final int DIAL_MILLIS = 5000;
-    private static final long CONNECT_NANOS = 20_000_000_000L;
+    private static final int DIALS_PER_CONNECT = 4; // several addresses, TLS and the first frame
+    private static final long PROGRESS_NANOS = 50_000_000;
     private static final int REFUSED_STREAM = 7;
     private static final int CANCEL = 8;
 
@@ -61,6 +61,7 @@ final class Http2Connection {
     private int owed;
 
     private long lastRead;
+    private long lastProgress; // confined to the reader
     /** Time by which the server must have sent a frame: its first one, or any after a ping. */
     private long answerDue;
 
@@ -70,7 +71,7 @@ final class Http2Connection {
     Http2Connection(Http2Channel channel) {
         this.channel = channel;
         callsLeft = channel.callsPerConnection;
-        answerDue = channel.now() + CONNECT_NANOS;
+        answerDue = channel.now() + DIALS_PER_CONNECT * channel.settings.dialNanos();
         channel.checkAt(answerDue);
         control.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         control.head(Frames.SETTINGS, 0, 0, 24)
@@ -129,7 +130,7 @@ final class Http2Connection {
             byte[] preface = nextFrames().toByteArray();
             Set<InetAddress> silent = new HashSet<>();
             while (true) {
-                Socket plain = channel.endpoint.dial(DIAL_MILLIS, silent);
+                Socket plain = channel.endpoint.dial((int) (channel.settings.dialNanos() / 1_000_000), silent);
                 try (plain) {
                     read(plain, preface);
                     return;
@@ -154,7 +155,7 @@ final class Http2Connection {
         }
         Socket used = channel.tls == null ? plain : channel.tls.connect(plain, channel.endpoint, "h2");
         OutputStream out = used.getOutputStream();
-        FrameReader reader = new FrameReader(new BufferedInputStream(used.getInputStream()));
+        FrameReader reader = new FrameReader(new BufferedInputStream(used.getInputStream()), this::progress);
         out.write(preface);
         receive(reader);
         plain.setSoTimeout(0);
@@ -247,6 +248,30 @@ final class Http2Connection {
         }
     }
 
+    /** Over a slow link, a single frame can outlast every timeout. Reports rarely, because that wakes a thread. */
+    private void progress(int stream) {
+        long now = channel.now();
+        if (now - lastProgress < PROGRESS_NANOS) {
+            return;
+        }
+        lastProgress = now;
+        synchronized (channel) {
+            Http2Call call = streams.get(stream);
+            if (established) {
+                heard(now);
+            }
+            if (call != null) {
+                channel.post(call::reportProgress);
+            }
+        }
+    }
+
+    private void heard(long now) {
+        lastRead = now;
+        answerDue = Long.MAX_VALUE;
+        check(now);
+    }
+
     /** Reads and handles a frame. */
     void receive(FrameReader frame) throws IOException {
         frame.next();
@@ -258,9 +283,7 @@ final class Http2Connection {
                 established = true;
                 channel.post(() -> ready.complete(null));
             }
-            lastRead = channel.now();
-            answerDue = Long.MAX_VALUE;
-            check(lastRead);
+            heard(channel.now());
             if (frame.type == Frames.DATA) {
                 owed += frame.length;
                 if (owed >= WINDOW / 2) {

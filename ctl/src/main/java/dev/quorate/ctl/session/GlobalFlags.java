@@ -60,7 +60,7 @@ public final class GlobalFlags {
                     .proposing("fields", "json", "protobuf", "simple", "table")
                     .letter('w'),
             Flag.bool("hex", "print keys, values and IDs in hexadecimal"),
-            Flag.duration("dial-timeout", "2s", "timeout for logging in"),
+            Flag.duration("dial-timeout", "2s", "timeout for logging in, and for connecting if it exceeds 5s"),
             Flag.duration("command-timeout", "5s", "timeout for commands that do not wait for events"),
             Flag.duration("keepalive-time", "2s", "idle time before a keepalive ping is sent to the server"),
             Flag.duration("keepalive-timeout", "6s", "timeout for a keepalive ping"),

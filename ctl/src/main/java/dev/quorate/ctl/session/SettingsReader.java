@@ -121,6 +121,7 @@ final class SettingsReader {
         return new ChannelFactory(
                 console.timer(),
                 tls,
+                arguments.nanos("dial-timeout"),
                 arguments.nanos("keepalive-time"),
                 arguments.nanos("keepalive-timeout"),
                 sendMax > 0 ? limited(sendMax) : SEND_MAX,

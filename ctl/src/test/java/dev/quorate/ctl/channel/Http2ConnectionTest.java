@@ -52,7 +52,8 @@ class Http2ConnectionTest {
 
     /** Returns the messages of the call. Throws its status, or an {@link IOException} if the connection has failed. */
     private static List<String> call(String frames) throws IOException {
-        ChannelFactory settings = new ChannelFactory(new SystemTimer(), Certificates.NONE, 0, 0, 1, Integer.MAX_VALUE);
+        ChannelFactory settings =
+                new ChannelFactory(new SystemTimer(), Certificates.NONE, 0, 0, 0, 1, Integer.MAX_VALUE);
         Http2Channel channel = new Http2Channel(settings, Endpoint.parse("a:1"), null, 1);
         Http2Connection connection = new Http2Connection(channel);
         Results results = new Results();
@@ -60,7 +61,7 @@ class Http2ConnectionTest {
                 new Http2Call(channel, STREAM, new CallOptions(Map.of(), 0, ResponseMemory.UNLIMITED), results);
         results.next = call::next;
         InputStream in = new ByteArrayInputStream(Mutations.bytes(frame(4, 0, 0, "") + frames));
-        FrameReader reader = new FrameReader(in);
+        FrameReader reader = new FrameReader(in, _ -> {});
         connection.receive(reader);
         synchronized (channel) {
             connection.add(call);
@@ -129,7 +130,7 @@ class Http2ConnectionTest {
 
     @Test
     void replacesAConnectionThatHasNoStreamIdLeftAndClosesItAfterItsLastCall() throws IOException {
-        ChannelFactory settings = new ChannelFactory(new SystemTimer(), Certificates.NONE, 0, 0, 1, 9);
+        ChannelFactory settings = new ChannelFactory(new SystemTimer(), Certificates.NONE, 0, 0, 0, 1, 9);
         CallOptions options = new CallOptions(Map.of(), 0, ResponseMemory.UNLIMITED);
         try (ServerSocket server = new ServerSocket(0, 2, InetAddress.getAllByName("127.0.0.1")[0]);
                 Channel channel =
@@ -142,7 +143,7 @@ class Http2ConnectionTest {
                 used.setSoTimeout(30_000);
                 used.getOutputStream().write(Mutations.bytes(frame(4, 0, 0, "")));
                 used.getInputStream().skipNBytes(24); // preface
-                FrameReader reader = new FrameReader(used.getInputStream());
+                FrameReader reader = new FrameReader(used.getInputStream(), _ -> {});
                 while (reader.stream != 1 || reader.type != Frames.DATA) {
                     reader.next();
                 }

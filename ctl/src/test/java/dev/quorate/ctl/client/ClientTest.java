@@ -63,7 +63,7 @@ class ClientTest {
             List<String> warnings = new ArrayList<>();
             ClientSettings settings = new ClientSettings(
                     List.of("127.0.0.1:" + server.getLocalPort()),
-                    new ChannelFactory(new SystemTimer(), Certificates.NONE, 0, 0, 1000, 1000),
+                    new ChannelFactory(new SystemTimer(), Certificates.NONE, 0, 0, 0, 1000, 1000),
                     new Credentials("", "", ""),
                     0);
             try (Client client = Client.create(settings, warnings::add)) {

@@ -51,7 +51,7 @@ class CopyLeasesTest {
                     () -> answerAfterTheLastRequest(server), task -> new Thread(task).start());
             ClientSettings settings = new ClientSettings(
                     List.of("127.0.0.1:" + server.getLocalPort()),
-                    new ChannelFactory(new SystemTimer(), Certificates.NONE, 0, 0, 1000, 1000),
+                    new ChannelFactory(new SystemTimer(), Certificates.NONE, 0, 0, 0, 1000, 1000),
                     new Credentials("", "", ""),
                     0);
             List<Put> puts = Collections.nCopies(LEASES, new Put(Bytes.utf8("/key"), Bytes.EMPTY, 60));

@@ -43,6 +43,7 @@ enum ChannelKind {
             return new ChannelFactory(
                             new SystemTimer(),
                             Certificates.NONE,
+                            0,
                             silence.toNanos(),
                             pingTimeout.toNanos(),
                             MESSAGE_BYTES_MAX,
