@@ -36,7 +36,10 @@ final class S3Store implements ObjectStore {
     private @Nullable S3Client client;
     private boolean closed;
 
-    /** Creates a store whose attempts end after {@code timeout}. An upload gets that time again for each 2 MiB. */
+    /**
+     * Creates a store whose attempts end after {@code timeout}. For the transfer of an object, that is the time without
+     * progress.
+     */
     S3Store(S3Url url, Duration timeout) {
         this.url = url;
         this.timeout = timeout;
@@ -50,7 +53,7 @@ final class S3Store implements ObjectStore {
         }
         if (client == null) {
             S3ClientBuilder builder = S3Client.builder()
-                    .httpClient(UrlConnectionHttpClient.create(connections))
+                    .httpClient(new StallGuard(UrlConnectionHttpClient.create(connections), timeout))
                     .credentialsProvider(credentials)
                     .forcePathStyle(url.pathStyle())
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)

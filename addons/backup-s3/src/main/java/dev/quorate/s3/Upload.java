@@ -108,7 +108,7 @@ final class Upload extends OutputStream {
                                     .serverSideEncryption(url.sse().algorithm())
                                     .ssekmsKeyId(url.sse().kmsKey())
                                     .contentMD5(md5())
-                                    .overrideConfiguration(call -> call.apiCallAttemptTimeout(bodyTimeout())),
+                                    .overrideConfiguration(call -> call.apiCallAttemptTimeout(StallGuard.NO_TIMEOUT)),
                             body())
                     .eTag());
             return;
@@ -168,7 +168,7 @@ final class Upload extends OutputStream {
                                 .uploadId(uploadId)
                                 .partNumber(number)
                                 .contentMD5(md5())
-                                .overrideConfiguration(call -> call.apiCallAttemptTimeout(bodyTimeout())),
+                                .overrideConfiguration(call -> call.apiCallAttemptTimeout(StallGuard.NO_TIMEOUT)),
                         body())
                 .eTag());
         parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
@@ -220,10 +220,6 @@ final class Upload extends OutputStream {
                 Thread.currentThread().interrupt();
             }
         }
-    }
-
-    private Duration bodyTimeout() {
-        return timeout.multipliedBy(1L + (size >> 21));
     }
 
     private RequestBody body() {
