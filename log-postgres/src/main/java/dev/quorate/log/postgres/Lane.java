@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Runs calls in order, on one thread with one connection. Both are created on demand. Thread-safe. */
@@ -16,8 +17,14 @@ final class Lane {
     /** The number of calls of {@link #tick} per network timeout. */
     static final int TICKS_PER_TIMEOUT = 10;
 
-    /** The network timeout covers only reads. This limit covers writes, logins and the queue too. */
+    /**
+     * The network timeout covers only reads. This limit covers writes, logins and the queue too. Time in which
+     * {@link MovingSockets} sees traffic does not count.
+     */
     private static final int TICKS_MAX = 15;
+
+    /** Less traffic within a tick is no transfer, but short statements or the steps of a login. */
+    private static final int PROGRESS_BYTES_MIN = 8 << 10;
 
     /** A thread that hangs in spite of an abort is replaced, but such threads must not pile up. */
     private static final int THREADS_MAX = 2;
@@ -96,6 +103,9 @@ final class Lane {
                 return;
             }
             Call<?> running = worker == null ? null : worker.running;
+            if (worker != null && worker.moved.getAndSet(0) >= PROGRESS_BYTES_MIN) {
+                unanswered.forEach(call -> call.ticks = 0);
+            }
             for (Call<?> call : unanswered) {
                 if (!call.equals(running) && ++call.ticks > TICKS_MAX) {
                     overdue.add(call);
@@ -147,7 +157,8 @@ final class Lane {
     }
 
     private final class Worker {
-        final Thread thread = thread(name, this::run);
+        final AtomicLong moved = new AtomicLong(); // bytes since the last tick
+        final Thread thread = thread(name, () -> MovingSockets.count(moved, this::run));
         volatile @Nullable Session session;
 
         @Nullable

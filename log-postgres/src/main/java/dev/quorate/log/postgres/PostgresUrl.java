@@ -130,6 +130,9 @@ final class PostgresUrl {
         properties.putIfAbsent("connectTimeout", "3");
         properties.putIfAbsent("tcpKeepAlive", "true");
         properties.setProperty("socketTimeout", "10"); // for the login
+        if (TlsParameters.driverSeesFactory()) {
+            properties.putIfAbsent("socketFactory", MovingSockets.class.getName());
+        }
     }
 
     private void readParameters(String query) {

@@ -145,7 +145,7 @@ record TlsParameters(Properties parameters, boolean jdbc, boolean remote, Map<St
     }
 
     /** A driver among the libraries of an application server cannot load the classes of an application. */
-    private static boolean driverSeesFactory() {
+    static boolean driverSeesFactory() {
         try {
             return Class.forName(TlsSockets.class.getName(), false, Driver.class.getClassLoader()) == TlsSockets.class;
         } catch (ClassNotFoundException e) {

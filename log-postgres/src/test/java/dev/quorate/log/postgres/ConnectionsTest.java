@@ -17,8 +17,10 @@ import dev.quorate.raft.spi.SharedLog.StoredSnapshot;
 import dev.quorate.raft.spi.SharedLog.Tail;
 import dev.quorate.raft.spi.SharedLogException.Kind;
 import dev.quorate.raft.spi.contract.FreePort;
+import dev.quorate.raft.spi.contract.SlowRelay;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -265,6 +267,19 @@ class ConnectionsTest {
                     .contains("has not answered");
             await(append(log));
             assertThat(head(log)).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void readsARowThatTakesLongerThanTheLimitOfACall() throws IOException {
+        SharedLog near = clients.open(database);
+        Bytes large = Bytes.wrap(new byte[800_000]);
+        await(near.append(Clients.identity(near), Position.ORIGIN, large, true));
+        try (SlowRelay link = new SlowRelay("tcp://127.0.0.1:" + server.port(), 200_000)) {
+            int port = URI.create(link.url()).getPort();
+            SharedLog far =
+                    clients.open(PostgresDatabase.of(database.at(port).url()).connect(2000));
+            assertThat(await(far.read(Position.ORIGIN)).rows()).hasSize(1);
         }
     }
 }
