@@ -37,7 +37,7 @@ final class Compactions {
      *
      * @param revision the compact revision
      * @param previousRevision the previous compact revision
-     * @param hashed whether to keep the hash; only if the previous compaction was finished when this one was scheduled
+     * @param hashed whether to keep the hash; not after a restart, which may have left a part of the deletions done
      */
     private record Task(long revision, long previousRevision, boolean hashed) {}
 
@@ -67,7 +67,7 @@ final class Compactions {
     }
 
     void schedule(long revision, long previousRevision, WriteBatch batch) {
-        tasks.add(new Task(revision, previousRevision, scheduledRevision == finishedRevision));
+        tasks.add(new Task(revision, previousRevision, true));
         scheduledRevision = revision;
         batch.put(Buckets.META, Buckets.SCHEDULED_COMPACT_REVISION, RevisionKeys.of(revision, 0));
     }

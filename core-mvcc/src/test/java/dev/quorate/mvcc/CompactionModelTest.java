@@ -145,7 +145,7 @@ class CompactionModelTest {
     private void compact(long revision) {
         if (revision > compacted) {
             fixture.apply(writer -> writer.compact(new CompactionRequest(revision, false)));
-            scheduled.add(new Scheduled(revision, scheduled.isEmpty()));
+            scheduled.add(new Scheduled(revision, true));
             compacted = revision;
         }
     }

@@ -188,7 +188,7 @@ class HashKvTest {
     }
 
     @Test
-    void cachesNoHashIfPreviousCompactionWasUnfinished() {
+    void cachesTheHashOfACompactionThatHasWaitedForThePreviousOne() {
         for (int i = 0; i < 9; i++) {
             fixture.put("a", "v" + i);
         }
@@ -196,7 +196,7 @@ class HashKvTest {
         fixture.apply(writer -> writer.compact(new CompactionRequest(6, false)));
         fixture.compactAll();
         assertThat(fixture.store.hashKv(4).compactRevision()).isEqualTo(-1);
-        assertThat(fixture.store.hashKv(6).compactRevision()).isEqualTo(6);
+        assertThat(fixture.store.hashKv(6).compactRevision()).isEqualTo(4);
     }
 
     private void delete(String key, String end) {
