@@ -23,6 +23,8 @@ import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.NodeEvent;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -40,8 +42,8 @@ import org.snakeyaml.engine.v2.schema.Schema;
  * Reads the YAML of a configuration file as etcd does: YAML 1.1, in which {@code yes} is a boolean and {@code 040} is
  * an octal number; the last of several equal keys wins.
  *
- * <p>Rejects a file that is nested more than {@value #DEPTH_MAX} levels deep, or whose aliases expand it to more than
- * four times its size plus {@value #ALIAS_CHARS_MAX} characters.
+ * <p>Rejects a file that is nested more than {@value #DEPTH_MAX} levels deep, has more than {@value #NODES_MAX} keys
+ * and values or one above {@value #SCALAR_CHARS_MAX} characters, or whose aliases expand it much further.
  *
  * <p>Sources: {@code resolve.go} and {@code decode.go} of go.yaml.in/yaml/v2, which etcd 3.7.1 uses.
  */
@@ -55,7 +57,10 @@ public final class ConfigFile {
     private static final Pattern FLOAT = Pattern.compile("[-+]?(\\.[0-9]+|[0-9]+(\\.[0-9]*)?)([eE][-+]?[0-9]+)?");
     private static final String MERGE = "<<";
     private static final int DEPTH_MAX = 32;
-    private static final int ALIAS_CHARS_MAX = 100_000;
+    private static final int NODES_MAX = 10_000;
+    private static final int SCALAR_CHARS_MAX = 16_384;
+    private static final int NODE_UNITS = 64; // a node takes about as much memory as that many characters
+    private static final int SETTING_CHARS_MAX = 200;
     private static final BigDecimal SECOND_NANOS = BigDecimal.valueOf(1_000_000_000);
 
     private ConfigFile() {}
@@ -73,7 +78,7 @@ public final class ConfigFile {
             return Map.of();
         }
         Node root = documents.next();
-        spend(root, ALIAS_CHARS_MAX + 4L * text.length()); // without aliases, a character makes fewer than 4 units
+        spend(root, (long) NODE_UNITS * NODES_MAX + text.length());
         if (valueOf(root) == null) {
             return Map.of();
         }
@@ -84,12 +89,12 @@ public final class ConfigFile {
     }
 
     /**
-     * Subtracts the size of a value with its aliases expanded from a budget: one unit for each node and character.
-     * Returns the rest.
+     * Subtracts the size of a value with its aliases expanded from a budget: one unit for each character, and more for
+     * each node. Returns the rest.
      */
     private static long spend(Node node, long budget) {
         refuseCycle(node);
-        long rest = budget - 1;
+        long rest = budget - NODE_UNITS;
         if (node instanceof MappingNode mapping) {
             for (NodeTuple entry : mapping.getValue()) {
                 rest = spend(entry.getValueNode(), spend(entry.getKeyNode(), rest));
@@ -108,8 +113,12 @@ public final class ConfigFile {
     }
 
     private static Iterator<Node> documents(String text) {
-        LoadSettings settings = LoadSettings.builder().setSchema(new GoSchema()).build();
-        refuseDeepNesting(settings, text);
+        LoadSettings settings = LoadSettings.builder()
+                .setSchema(new GoSchema())
+                .setCodePointLimit(Integer.MAX_VALUE) // the size of the file is limited
+                .setBufferSize(text.length() + 1) // the parser copies a long token again for each buffer
+                .build();
+        refuseLargeTree(settings, text);
         return new Composer(settings, events(settings, text));
     }
 
@@ -118,13 +127,21 @@ public final class ConfigFile {
         return new ParserImpl(settings, new StreamReader(settings, text));
     }
 
-    /** The library builds its tree by recursion, without a limit. */
-    private static void refuseDeepNesting(LoadSettings settings, String text) {
+    /** The library builds its tree by recursion, and limits neither its depth nor its size. */
+    private static void refuseLargeTree(LoadSettings settings, String text) {
         int depth = 0;
+        int nodes = 0;
         try {
             for (Parser events = events(settings, text); events.hasNext(); ) {
                 Event event = events.next();
-                if (event instanceof CollectionEndEvent) {
+                if (event instanceof NodeEvent && ++nodes > NODES_MAX) {
+                    throw new IllegalArgumentException("there are more than " + NODES_MAX + " keys and values");
+                } else if (event instanceof ScalarEvent scalar
+                        && scalar.getValue().length() > SCALAR_CHARS_MAX) {
+                    throw new IllegalArgumentException(
+                            "line " + (event.getStartMark().orElseThrow().getLine() + 1)
+                                    + ": a key or value has more than " + SCALAR_CHARS_MAX + " characters");
+                } else if (event instanceof CollectionEndEvent) {
                     depth--;
                 } else if (event instanceof CollectionStartEvent && ++depth > DEPTH_MAX) {
                     throw new IllegalArgumentException(
@@ -171,7 +188,9 @@ public final class ConfigFile {
                 warnings.accept(key + " is set twice in the configuration file (lines " + earlier + " and " + line
                         + "); only one of the values is used");
             }
-            locate(key + ".", entry.getValueNode(), lines, earlier == null ? warnings : ignored -> {});
+            if (key.length() < SETTING_CHARS_MAX) {
+                locate(key + ".", entry.getValueNode(), lines, earlier == null ? warnings : ignored -> {});
+            }
         }
     }
 

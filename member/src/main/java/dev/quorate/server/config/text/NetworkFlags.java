@@ -134,7 +134,9 @@ public final class NetworkFlags {
                 in.flag("raft-read-timeout", "Close a Raft message stream if no data arrives for this long.")
                         .withoutKey()
                         .duration(now.readTimeout()),
-                in.flag("raft-write-timeout", "Close a Raft message stream if a write stalls for this long.")
+                in.flag(
+                                "raft-write-timeout",
+                                "Close a Raft message stream over HTTP if its peer neither reads nor sends for this long.")
                         .withoutKey()
                         .duration(now.writeTimeout()),
                 localAddress);

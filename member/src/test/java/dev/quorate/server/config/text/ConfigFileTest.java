@@ -34,7 +34,8 @@ class ConfigFileTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'a: ', x, true",
+        "'a: ', x, false",
+        "'a: 1 #', x, true",
         "'a: [', '12345678, ', false",
         "'a: ', [, false",
         "'a: ', '{a: ', false",
@@ -64,5 +65,13 @@ class ConfigFileTest {
 
         assertThat(mutations.checkLargest(1200, start, "*a, ", "]")).isTrue();
         assertThat(mutations.checkLargest(1 << 15, start, "*a, ", "]")).isFalse();
+    }
+
+    @Test
+    void readsAFileOfFourMebibytesAndRefusesOneWithTooManyValues() {
+        assertThat(ConfigFile.parse("# comment\n".repeat(400_000) + "a: b")).containsKey("a");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ConfigFile.parse("a: [" + "b,".repeat(10_000) + "]"))
+                .withMessageContaining("more than 10000 keys and values");
     }
 }
