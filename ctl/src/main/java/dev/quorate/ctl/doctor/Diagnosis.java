@@ -222,8 +222,24 @@ final class Diagnosis {
             // Another fault may explain the lag, but does not tell whether the member catches up.
             if (cause.contains("per second") || (!cause.isEmpty() && !survey.explained.contains(id))) {
                 findings.problem(survey.name(id), ProblemCode.LAG_FOLLOWER.of(cause));
+            } else if (!survey.explained.contains(id) && leavesAReadUnanswered(id)) {
+                findings.problem(
+                        Check.QUORUM,
+                        survey.name(id),
+                        "it has not answered a linearizable read in time, although other members have",
+                        "check its disk, CPU and network, and stop no other voter meanwhile; if only its link to this machine is slow, repeat with a longer --command-timeout");
             }
         });
+    }
+
+    private boolean leavesAReadUnanswered(long id) {
+        Source source = survey.reached.get(id);
+        return findings.quorum == Findings.Quorum.WORKS
+                && source != null
+                && source.status() != null
+                && source.gaps()
+                        .getOrDefault(Check.QUORUM, "")
+                        .matches(Source.LATE + "|.*(timed out|deadline exceeded).*");
     }
 
     /** Reports the problems that no check has explained, and the checks that could not run. */

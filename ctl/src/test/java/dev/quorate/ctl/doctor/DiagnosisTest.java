@@ -258,6 +258,36 @@ class DiagnosisTest {
     }
 
     @Test
+    void aReadThatOnlyOneMemberLeavesUnansweredIsAProblem() {
+        List<Member> members = LongStream.rangeClosed(1, 3)
+                .mapToObj(id -> new Member(id, "m" + id, PEERS, List.of("http://h" + id + ":1"), false))
+                .toList();
+        List<Source> sources = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            Map<Check, String> gaps = id == 3 ? Map.of(Check.QUORUM, Source.LATE) : Map.of();
+            sources.add(new Source(
+                    "h" + id + ":1",
+                    true,
+                    "",
+                    statusOf(id),
+                    members,
+                    hash(0, 5),
+                    0,
+                    Samples.parse(""),
+                    "",
+                    List.of(),
+                    gaps,
+                    9,
+                    List.of()));
+        }
+        Findings findings = Diagnosis.of(sources, Map.of(7L, 9L), List.of(), Instant.ofEpochSecond(NOW));
+        assertThat(findings.passed()).isFalse();
+        assertThat(findings.problems.keySet())
+                .singleElement()
+                .matches(one -> one.text().contains("linearizable read"));
+    }
+
+    @Test
     void aLateAnswerIsUnknownAndNoFaultOfTheCluster() {
         Findings findings = findingsOf(
                 Map.of(Check.QUORUM, Source.LATE, Check.TASKS, Source.LATE, Check.SETTINGS, "status 403"),

@@ -199,9 +199,12 @@ public final class MemberProblems {
             if (other.id() == own.memberId() && own.leaderId() != 0 && own.leaderId() != own.memberId()) {
                 // The leader does not see the entries that a follower has stored, but not yet applied.
                 followers.add(new LaggingFollowers.Follower(
-                        other.id(), name, "applies", own.commitIndex(), own.appliedIndex()));
+                        other.id(), name, "applies", own.commitIndex(), own.appliedIndex(), !other.learner()));
             } else if (lag > 0) {
-                followers.add(new LaggingFollowers.Follower(other.id(), name, "receives", match + (long) lag, match));
+                boolean timed =
+                        !other.learner() && member.replication().connections().isConnected(other.id());
+                followers.add(
+                        new LaggingFollowers.Follower(other.id(), name, "receives", match + (long) lag, match, timed));
             }
         }
         return followers;

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 
 class LaggingFollowersTest {
     private long seconds;
-    private Follower follower = new Follower(2, "m2", "receives", 0, 0);
+    private boolean timed;
+    private Follower follower = new Follower(2, "m2", "receives", 0, 0, false);
     private final LaggingFollowers lag = new LaggingFollowers(() -> List.of(follower), new Clock() {
         @Override
         public long monotonicNanos() {
@@ -28,7 +29,7 @@ class LaggingFollowersTest {
 
     private Stream<String> afterTenSeconds(long commitIndex, long matchIndex) {
         seconds += 10;
-        follower = new Follower(2, "m2", "receives", commitIndex, matchIndex);
+        follower = new Follower(2, "m2", "receives", commitIndex, matchIndex, timed);
         return lag.problems().stream().map(Problem::cause);
     }
 
@@ -47,5 +48,20 @@ class LaggingFollowersTest {
                 .asString()
                 .endsWith("It receives 3500 entries per second, and 1000 are written, so it needs about 12 s more");
         assertThat(afterTenSeconds(130_000, 129_000)).isEmpty();
+    }
+
+    @Test
+    void reportsAConnectedVoterAsLongAsItLacksTheCommitsOfTenSecondsAgo() {
+        assertThat(afterTenSeconds(10, 5)).isEmpty();
+        assertThat(afterTenSeconds(10, 5))
+                .as("a learner, or a member that is down")
+                .isEmpty();
+        timed = true;
+        assertThat(afterTenSeconds(100, 5)).isEmpty();
+        assertThat(afterTenSeconds(200, 100)).as("it keeps up").isEmpty();
+        assertThat(afterTenSeconds(300, 150))
+                .containsExactly("m2 is 150 entries behind the leader, which is more than 10 s");
+        assertThat(afterTenSeconds(400, 250)).hasSize(1);
+        assertThat(afterTenSeconds(410, 400)).isEmpty();
     }
 }
