@@ -135,6 +135,20 @@ public final class NamespaceNetwork implements Network {
         }
     }
 
+    /**
+     * Limits the rate of all that a member receives, with the long queue of a real link; 0 lifts the limit. Requires
+     * {@code tc}.
+     */
+    public void throttle(int number, int kilobitsPerSecond) throws IOException, InterruptedException {
+        String change = kilobitsPerSecond == 0
+                ? "del dev port%d root"
+                : "add dev port%d root tbf rate %dkbit burst 32k latency 400ms";
+        in(
+                namespaces.size() - 1,
+                String.format(Locale.ROOT, "tc qdisc " + change, number, kilobitsPerSecond)
+                        .split(" "));
+    }
+
     @Override
     public void close() {
         for (Process process : namespaces) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.tests.client.Relay;
+import dev.quorate.tests.harness.NamespaceNetwork;
 import dev.quorate.tests.harness.OutsideServices;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerProcess;
@@ -52,6 +53,21 @@ record Faults(Cluster cluster, History history, SplittableRandom random) {
                     cluster.network.cut(from.number, to.number, cut);
                 }
             }
+        }
+    }
+
+    /** Puts a member behind a link of 0.25 to 4 Mbit/s. */
+    void slowLink() throws IOException, InterruptedException {
+        NamespaceNetwork network = (NamespaceNetwork) cluster.network;
+        Instance victim = victim();
+        int kilobits = 250 << random.nextInt(5);
+        double from = begin("slow link: " + kilobits + " kbit/s to " + victim.name);
+        try {
+            network.throttle(victim.number, kilobits);
+            hold(12_000);
+            network.throttle(victim.number, 0);
+        } finally {
+            end("slow link", from);
         }
     }
 

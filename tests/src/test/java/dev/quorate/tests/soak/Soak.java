@@ -220,6 +220,7 @@ final class Soak {
                 add("rounds", scenario.ageing ? 30_000 : 4_000, new DatabaseFaults(cluster, history, clients)::step);
             } else {
                 add("partitions", 10_000, network::partition);
+                add("links", 25_000, new Faults(cluster, history, scenario.random("link"))::slowLink);
                 add("processes", 10_000, processes::strikeProcess);
                 add("tasks", 3_000, operator::work);
             }
