@@ -9,10 +9,12 @@ import dev.quorate.api.model.LeaseKeepAliveRequest;
 import dev.quorate.api.model.LeaseKeepAliveResponse;
 import dev.quorate.api.rpc.LeaseMethods;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -29,13 +31,14 @@ import java.util.concurrent.TimeUnit;
 final class Renewals extends Exchange {
     private static final long PATIENCE_NANOS = 500_000_000;
     private static final long UNUSED_NANOS = 30_000_000_000L;
+    private static final int TTLS_MAX = 10_000;
 
     private final Map<Long, Set<CompletableFuture<LeaseKeepAliveResponse>>> sent = new LinkedHashMap<>();
     private final Map<Long, Set<CompletableFuture<LeaseKeepAliveResponse>>> waiting = new LinkedHashMap<>();
 
-    private long silentSinceNanos;
+    private final Map<Long, Long> sentNanos = new HashMap<>(); // by lease, like the next one
+    private final Map<Long, Long> ttlNanos = new HashMap<>();
     private long lastTookNanos;
-    private long shortestTtlNanos = Long.MAX_VALUE;
 
     Renewals(Calls calls) {
         super(calls, LeaseMethods.KEEP_ALIVE, calls.session().settings.retries());
@@ -81,9 +84,9 @@ final class Renewals extends Exchange {
     private void sendIfDue(long id) {
         if (!sent.containsKey(id) && waiting.containsKey(id)) {
             sent.put(id, waiting.remove(id));
+            sentNanos.put(id, scheduler.nanos());
             send(LeaseMethods.KEEP_ALIVE.request().encode(new LeaseKeepAliveRequest(id)));
             if (sent.size() == 1) {
-                silentSinceNanos = scheduler.nanos();
                 awaitResponse(patienceNanos());
             }
         }
@@ -92,8 +95,18 @@ final class Renewals extends Exchange {
     /** Short enough to save a lease of a few seconds. It grows if all members are slow. */
     @Override
     long patienceNanos() {
-        long learned = Math.min(2 * lastTookNanos, shortestTtlNanos / 4);
-        return sent.isEmpty() ? UNUSED_NANOS : Math.max(learned, PATIENCE_NANOS << Math.min(silentRounds(), 4));
+        return sent.isEmpty() ? UNUSED_NANOS : Math.max(learnedNanos(), PATIENCE_NANOS << Math.min(silentRounds(), 4));
+    }
+
+    /**
+     * Only the first attempt waits longer on a slow link, and only for a part of each TTL, so that the leases survive.
+     */
+    private long learnedNanos() {
+        return hasMoved() || 2 * lastTookNanos <= PATIENCE_NANOS
+                ? 0
+                : sent.keySet().stream()
+                        .mapToLong(id -> ttlNanos.getOrDefault(id, 0L) / 4)
+                        .reduce(2 * lastTookNanos, Math::min);
     }
 
     @Override
@@ -115,6 +128,7 @@ final class Renewals extends Exchange {
             }
         });
         sent.clear();
+        sentNanos.clear();
         List.copyOf(waiting.keySet()).forEach(this::sendIfDue);
     }
 
@@ -122,11 +136,12 @@ final class Renewals extends Exchange {
     void onResponse(Bytes message) {
         LeaseKeepAliveResponse response = LeaseMethods.KEEP_ALIVE.response().decode(message);
         Set<CompletableFuture<LeaseKeepAliveResponse>> callers = sent.remove(response.id());
-        lastTookNanos = scheduler.nanos() - silentSinceNanos;
-        silentSinceNanos += lastTookNanos;
-        if (response.ttlSeconds() > 0) {
-            shortestTtlNanos = Math.min(shortestTtlNanos, TimeUnit.SECONDS.toNanos(response.ttlSeconds()));
+        lastTookNanos =
+                scheduler.nanos() - Objects.requireNonNullElse(sentNanos.remove(response.id()), scheduler.nanos());
+        if (ttlNanos.size() >= TTLS_MAX) {
+            ttlNanos.clear(); // most of those leases have ended
         }
+        ttlNanos.put(response.id(), TimeUnit.SECONDS.toNanos(response.ttlSeconds()));
         accepted();
         sendIfDue(response.id());
         awaitResponse(patienceNanos());

@@ -9,6 +9,7 @@ import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.client.FakeChannel.State;
 import dev.quorate.recipe.LeaseKeeper;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -146,16 +147,20 @@ class LeaseTest {
 
     @Test
     void keepsItsStreamOnceItKnowsThatRenewalsTakeLonger() {
-        long id = cluster.await(client.leases().grant(new LeaseGrantRequest(FakeCluster.TTL_SECONDS, 0)), 10)
-                .id();
+        LeaseGrantRequest grant = new LeaseGrantRequest(FakeCluster.TTL_SECONDS, 0);
+        long first = cluster.await(client.leases().grant(grant), 10).id();
+        long second = cluster.await(client.leases().grant(grant), 10).id();
         List<FakeChannel> members = List.of(cluster.a, cluster.b, cluster.c);
-        members.forEach(member -> member.millisOneWay = 300);
-        cluster.await(client.leases().keepAlive(id), 10_000);
-        int calls = members.stream().mapToInt(member -> member.calls.size()).sum();
-        for (int i = 0; i < 5; i++) {
-            cluster.await(client.leases().keepAlive(id), 10_000);
+        members.forEach(member -> member.millisOneWay = 200);
+        List<Integer> calls = new ArrayList<>();
+        for (int round = 0; round < 6; round++) {
+            CompletableFuture<?> earlier = client.leases().keepAlive(first);
+            cluster.time.pass(50);
+            cluster.await(client.leases().keepAlive(second), 10_000);
+            cluster.await(earlier, 10_000);
+            calls.add(members.stream().mapToInt(member -> member.calls.size()).sum());
+            members.forEach(member -> member.millisOneWay = 300);
         }
-        assertThat(members.stream().mapToInt(member -> member.calls.size()).sum())
-                .isEqualTo(calls);
+        assertThat(calls).containsOnly(calls.getFirst());
     }
 }

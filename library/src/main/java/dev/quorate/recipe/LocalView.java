@@ -254,7 +254,7 @@ public final class LocalView implements AutoCloseable {
                 && (known.is(EtcdError.COMPACTED) || known.is(EtcdError.FUTURE_REV))) {
             later(this::list);
         } else if (Transients.ofWatch(failure)) {
-            listing.limit = Math.min(listing.limit, PageSizes.FIRST_KEYS); // the page may have been too large
+            listing.limit = Math.clamp(listing.limit / 4, 1, PageSizes.FIRST_KEYS); // the page may have been too large
             later(() -> read(listing));
         } else {
             end(failure);

@@ -53,6 +53,9 @@ record StallGuard(SdkHttpClient client, Duration timeout) implements SdkHttpClie
             return new FilterInputStream(body) {
                 @Override
                 public int read(byte[] target, int offset, int length) throws IOException {
+                    if (stall.getNow(false)) { // the abort may have come before the connection
+                        throw new SocketTimeoutException();
+                    }
                     restartTimer();
                     return in.read(target, offset, length);
                 }

@@ -10,7 +10,6 @@ import dev.quorate.spi.Store;
 import dev.quorate.spi.StoreOptions;
 import dev.quorate.spi.StoreProvider;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -39,9 +38,6 @@ public final class RemoteProvider implements StoreProvider {
             throw new IllegalArgumentException("TLS options have no effect on http://; use https://");
         }
         GrpcSettings usual = GrpcSettings.DEFAULTS;
-        // grpc-java also makes the ping's timeout that of the socket, which must not end a call before its limit.
-        GrpcSettings.Pings pings = new GrpcSettings.Pings(
-                usual.pings().after(), Collections.max(List.of(usual.pings().timeout(), options.timeLimit())), false);
         ClientKeys keys = new ClientKeys(options.tls());
         System.Logger log = System.getLogger(RemoteServices.class.getName());
         Supplier<ServerTrust> trust = tls ? ServerTrust.of(options.tls(), log) : null;
@@ -49,7 +45,7 @@ public final class RemoteProvider implements StoreProvider {
                 keys.read(),
                 trust == null ? List.of() : List.of(trust.get()),
                 usual.connectTimeout(),
-                pings,
+                usual.pings(),
                 Integer.MAX_VALUE, // the server decides, as an embedded one does
                 usual.receiveBytesMax());
         RemoteSettings settings = RemoteSettings.defaults()

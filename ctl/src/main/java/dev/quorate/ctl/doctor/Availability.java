@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -317,7 +318,8 @@ final class Availability {
         findings.quorum = works ? Quorum.WORKS : lacking.isEmpty() && !onlyReads ? Quorum.UNKNOWN : Quorum.MISSING;
         findings.timedOut = findings.quorum == Quorum.UNKNOWN
                 && survey.reached.values().stream()
-                        .anyMatch(one -> Source.LATE.equals(one.gaps().get(Check.QUORUM)));
+                        .anyMatch(one -> Set.of(Source.LATE, Source.HURRIED)
+                                .contains(one.gaps().getOrDefault(Check.QUORUM, "")));
         findings.summary = switch (findings.quorum) {
                     case WORKS -> "The quorum works";
                     case MISSING ->

@@ -263,8 +263,9 @@ final class Diagnosis {
                 gaps.remove(Check.SETTINGS);
             }
             gaps.forEach((check, reason) -> {
-                boolean reported =
-                        source.isMetricsPort() || (reason.equals(Source.LATE) && survey.explained.contains(id));
+                boolean reported = source.isMetricsPort()
+                        || ((reason.equals(Source.LATE) || reason.equals(Source.HURRIED))
+                                && survey.explained.contains(id));
                 if (!reported && (check != Check.MEMBERS || survey.members.isEmpty())) {
                     findings.unchecked(
                             findings.database && check == Check.QUORUM ? Check.DATABASE : check, name, reason);

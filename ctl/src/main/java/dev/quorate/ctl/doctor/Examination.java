@@ -48,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Examination {
     private final ClientSettings settings;
+    /** A read that had less time than this says nothing about a distant member. */
+    private static final long READ_NANOS_MIN = 1_500_000_000;
+
     private final Console console;
     private final Deadline deadline;
     private final List<X509Certificate> authorities;
@@ -122,6 +125,7 @@ final class Examination {
                 status.thenApply(answer -> admit(answer, given, remote.join()).cluster());
         var members = cluster.thenCompose(service -> service.memberList(false))
                 .thenApplyAsync(this::follow, Examination::start);
+        var readBegan = members.thenApply(_ -> console.timer().monotonicNanos());
         var read = members.thenCompose(
                 list -> cluster.join().memberList(status.join().leader() != 0));
         // This linearizable read begins after the members have reported their revisions. Afterwards, the member must
@@ -158,6 +162,12 @@ final class Examination {
                     answer(status, gaps, Check.VERSIONS, Check.ALARMS).orElse(null);
             String silence = silence(failure(remote), gaps);
             answer(read, gaps, Check.QUORUM);
+            long now = console.timer().monotonicNanos();
+            if (!read.isDone()
+                    && known != null
+                    && now - readBegan.exceptionally(_ -> now).getNow(now) < READ_NANOS_MIN) {
+                gaps.put(Check.QUORUM, Source.HURRIED);
+            }
             var page = failure(late).isEmpty() ? late : early;
             var own = page.thenCompose(samples -> requireOwn(samples, known));
             boolean listed =

@@ -44,6 +44,7 @@ record Source(
         long revision,
         @Nullable List<Problem> list) {
     static final String LATE = "no answer within --command-timeout";
+    static final String HURRIED = "too little time for a read within --command-timeout";
     static final String FOREIGN = "it belongs to another cluster";
     static final String PROXY = "it is a gRPC proxy, which hides the members";
 

@@ -22,6 +22,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.DocumentStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
@@ -60,7 +61,7 @@ public final class ConfigFile {
     private static final int NODES_MAX = 10_000;
     private static final int SCALAR_CHARS_MAX = 16_384;
     private static final int NODE_UNITS = 64; // a node takes about as much memory as that many characters
-    private static final int SETTING_CHARS_MAX = 200;
+    private static final int NAME_CHARS_MAX = 200;
     private static final BigDecimal SECOND_NANOS = BigDecimal.valueOf(1_000_000_000);
 
     private ConfigFile() {}
@@ -141,6 +142,9 @@ public final class ConfigFile {
                     throw new IllegalArgumentException(
                             "line " + (event.getStartMark().orElseThrow().getLine() + 1)
                                     + ": a key or value has more than " + SCALAR_CHARS_MAX + " characters");
+                } else if (event instanceof DocumentStartEvent start
+                        && start.getTags().values().stream().anyMatch(prefix -> prefix.length() > NAME_CHARS_MAX)) {
+                    throw new IllegalArgumentException("a %TAG directive is too long"); // each node would get a copy
                 } else if (event instanceof CollectionEndEvent) {
                     depth--;
                 } else if (event instanceof CollectionStartEvent && ++depth > DEPTH_MAX) {
@@ -188,7 +192,7 @@ public final class ConfigFile {
                 warnings.accept(key + " is set twice in the configuration file (lines " + earlier + " and " + line
                         + "); only one of the values is used");
             }
-            if (key.length() < SETTING_CHARS_MAX) {
+            if (key.length() < NAME_CHARS_MAX) {
                 locate(key + ".", entry.getValueNode(), lines, earlier == null ? warnings : ignored -> {});
             }
         }

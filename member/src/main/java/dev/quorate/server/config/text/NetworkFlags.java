@@ -131,12 +131,14 @@ public final class NetworkFlags {
                 in.flag("socket-reuse-port", "Let other processes listen on the same client and peer ports.")
                         .withKey("socket-options.reuse-port")
                         .bool(now.reusePort()),
-                in.flag("raft-read-timeout", "Close a Raft message stream if no data arrives for this long.")
+                in.flag(
+                                "raft-read-timeout",
+                                "Close a Raft message stream if no data arrives for this long; at least 5s.")
                         .withoutKey()
                         .duration(now.readTimeout()),
                 in.flag(
                                 "raft-write-timeout",
-                                "Close a Raft message stream over HTTP if its peer neither reads nor sends for this long.")
+                                "Close a Raft message stream over HTTP if its peer neither reads nor sends for this long; at least 5s.")
                         .withoutKey()
                         .duration(now.writeTimeout()),
                 localAddress);

@@ -147,7 +147,7 @@ public abstract class ConnectionContract extends PeerTransportContract {
     }
 
     private Member behind(SlowRelay relay, long id, String address) {
-        long timeoutNanos = 2_000_000_000L;
+        long timeoutNanos = 3_000_000_000L;
         String url = tls() == null ? relay.url() : relay.url().replace("http:", "https:");
         PeerIdentity identity = new PeerIdentity(id, CLUSTER, List.of(url), "3.7.1", "3.0.0");
         PeerSockets sockets = new PeerSockets(false, timeoutNanos, timeoutNanos, "");
@@ -158,7 +158,7 @@ public abstract class ConnectionContract extends PeerTransportContract {
 
     /** The first append fills all buffers for longer than the timeout. Of the second, even one part takes longer. */
     @ParameterizedTest
-    @CsvSource({"16000000, 4000000", "270000, 40000"})
+    @CsvSource({"20000000, 4000000", "270000, 40000"})
     @Tag("slow")
     void keepsItsStreamsWhileAnAppendTrickles(int bytes, int bytesPerSecond) throws IOException {
         String ofA = freeAddress();

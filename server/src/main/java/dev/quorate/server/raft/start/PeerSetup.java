@@ -77,12 +77,17 @@ final class PeerSetup {
                 observer);
     }
 
+    /** As in etcd, no timeout is below its default, because the other members send heartbeats for that. */
     private PeerSockets sockets() {
         SocketConfig sockets = config.peers().sockets();
         return new PeerSockets(
                 sockets.reusePort(),
-                sockets.readTimeout().toNanos(),
-                sockets.writeTimeout().toNanos(),
+                Math.max(
+                        PeerSockets.DEFAULTS.readTimeoutNanos(),
+                        sockets.readTimeout().toNanos()),
+                Math.max(
+                        PeerSockets.DEFAULTS.writeTimeoutNanos(),
+                        sockets.writeTimeout().toNanos()),
                 sockets.localAddress());
     }
 

@@ -7,13 +7,9 @@ import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.buffer.BufferInternal;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Responses of the peer port, identical to those of etcd and of Go's HTTP server. */
 final class PeerResponses {
-    private static final int PIECE_BYTES = 64 << 10;
-
     static final int OK = 200;
     static final int NO_CONTENT = 204;
     static final int BAD_REQUEST = 400;
@@ -94,14 +90,5 @@ final class PeerResponses {
 
     static Buffer buffer(Bytes bytes) {
         return BufferInternal.buffer(Unpooled.wrappedBuffer(bytes.sharedArray(), bytes.sharedOffset(), bytes.length()));
-    }
-
-    /** Splits data for writing, so that a slow link completes a write now and then. */
-    static List<Buffer> pieces(Bytes data) {
-        List<Buffer> pieces = new ArrayList<>();
-        for (int from = 0; from < data.length(); from += PIECE_BYTES) {
-            pieces.add(buffer(data.slice(from, Math.min(data.length(), from + PIECE_BYTES))));
-        }
-        return pieces;
     }
 }

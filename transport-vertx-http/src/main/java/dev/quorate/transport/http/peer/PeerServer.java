@@ -138,7 +138,12 @@ final class PeerServer {
                 PeerResponses.text(response, PeerResponses.BAD_REQUEST, "error unmarshalling raft message");
                 return;
             }
-            context.observer().received(message.from(), body.length);
+            HttpPeer sender = registry.member(message.from());
+            if (sender == null) {
+                context.observer().received(message.from(), body.length);
+            } else {
+                sender.received(body.length);
+            }
             context.filter()
                     .receive(message)
                     .ifPresentOrElse(

@@ -25,6 +25,7 @@ final class Pipeline {
     static final String NAME = "pipeline";
 
     private static final Logger LOG = Logs.of(Pipeline.class);
+    private static final int PIECE_BYTES = 64 << 10;
 
     private final HttpPeer peer;
     private final PeerNetwork network;
@@ -76,7 +77,8 @@ final class Pipeline {
     /** Restarts the timeout whenever a piece of the body has left. */
     private Future<HttpClientResponse> send(HttpClientRequest request, Bytes body) {
         request.putHeader("Content-Length", Integer.toString(body.length())).idleTimeout(network.patienceMillis());
-        for (Buffer piece : PeerResponses.pieces(body)) {
+        for (int from = 0; from < body.length(); from += PIECE_BYTES) {
+            Buffer piece = PeerResponses.buffer(body.slice(from, Math.min(body.length(), from + PIECE_BYTES)));
             request.write(piece).onSuccess(_ -> {
                 if (!request.response().isComplete()) {
                     request.idleTimeout(network.patienceMillis());
