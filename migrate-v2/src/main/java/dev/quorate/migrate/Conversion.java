@@ -90,7 +90,8 @@ final class Conversion {
         VisibleNodes nodes = select(v2);
         Transformer transformer = settings.transformer();
         if (transformer == null) {
-            Leases granted = new Leases(store, leases, clock.wallMillis() * NANOS_PER_MILLI);
+            long nowNanos = v2.syncedNanos() != 0 ? v2.syncedNanos() : clock.wallMillis() * NANOS_PER_MILLI;
+            Leases granted = new Leases(store, leases, nowNanos);
             transformer = new DefaultTransformer(settings.ttl() == TtlMode.LEASE ? granted::grant : file -> 0);
         }
         transformer.transform(nodes.selected(), key -> {

@@ -41,8 +41,8 @@ final class V2MigrationCommand {
                     - Each v2 key with a value becomes a v3 key. Bytes that are not valid UTF-8 become U+FFFD.
                     - The created index and the modified index become the create revision and the mod revision. If the
                       v3 store was ever written to, its latest revision is added to both.
-                    - With --ttl=lease, a key with a TTL gets a lease with the remaining time. With --ttl=keep or a
-                      --transformer, it no longer expires. --ttl=drop leaves the key out.
+                    - With --ttl=lease, a key with a TTL gets a lease with the time that was left when etcd stopped.
+                      With --ttl=keep or a --transformer, it no longer expires. --ttl=drop leaves the key out.
                     - Empty directories disappear. --report lists them, and quotes a name that has a space or a special
                       character.
                     - --with-auth keeps authentication enabled, for v3 clients too, but v3 has no anonymous guest

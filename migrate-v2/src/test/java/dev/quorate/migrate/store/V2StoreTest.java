@@ -65,6 +65,19 @@ final class V2StoreTest {
     }
 
     @Test
+    void knowsTheTimeOfTheLastSyncOnlyWhileATtlHasSurvivedIt() {
+        put("/a", YEAR_2030 + 5);
+        sync(YEAR_2030);
+        put("/a", YEAR_2030 + 6);
+        put("/b", YEAR_2030 + 7);
+        sync(YEAR_2030 + 1);
+        assertThat(store.syncedNanos()).isEqualTo(YEAR_2030 + 1);
+        sync(YEAR_2030 + 7);
+        put("/c", YEAR_2030 + 1000);
+        assertThat(store.syncedNanos()).isZero();
+    }
+
+    @Test
     void expiresADirectoryWithItsContentAsOneChange() {
         apply("PUT", "/d", fields -> fields.varint(5, 1).varint(9, YEAR_2030));
         put("/d/a", YEAR_2030 + 1);
