@@ -35,7 +35,7 @@ class RecoverOutputTest {
     @Test
     void showsTheResponseAndThatItStillWaits() throws IOException {
         Files.createFile(Files.createDirectories(DataDir.member(data)).resolve("autopilot"));
-        RecoverFiles files = new RecoverFiles(data, () -> 0);
+        RecoverFiles files = new RecoverFiles(data, System::currentTimeMillis);
 
         Seen seen = afterWaiting(
                 () -> files.pending().ifPresent(request -> files.respond(request, State.WORKING, "recovering")));

@@ -83,6 +83,7 @@ public final class AutopilotFeature implements MemberFeature {
         Path spool = data.resolve("initial-snapshot.spool");
         RecoverFiles requests = new RecoverFiles(data, host.clock()::wallMillis);
         InstanceFolder folder = new InstanceFolder(data, lock, new Storage(raft), requests);
+        requests.refuseIfOfAnotherBoot();
         Autopilot.Ports ports = new Autopilot.Ports(
                 folder,
                 new Network(raft),

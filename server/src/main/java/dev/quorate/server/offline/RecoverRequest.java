@@ -84,9 +84,9 @@ public final class RecoverRequest {
             throw new UncheckedIOException("cannot write to data dir " + data + "; run the command as its owner", e);
         }
         if (!running && request == Request.RECOVER) {
-            output.accept(
-                    "Start it within " + RecoverFiles.EXPIRY_MINUTES + " minutes. It then recovers, or logs why it"
-                            + " refuses. To cancel, delete " + files.fileOf(request));
+            output.accept("Start it within " + RecoverFiles.EXPIRY_MINUTES
+                    + " minutes, on this node and without a reboot. It then recovers, or logs why it"
+                    + " refuses. To cancel, delete " + files.fileOf(request));
         }
         return !running;
     }

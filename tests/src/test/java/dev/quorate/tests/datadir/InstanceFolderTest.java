@@ -81,7 +81,7 @@ class InstanceFolderTest {
                 MemberCheck.verify(folder, StorageEngines::named, format);
             }
         };
-        return new InstanceFolder(data, lock, storage, new RecoverFiles(data, () -> 0));
+        return new InstanceFolder(data, lock, storage, new RecoverFiles(data, System::currentTimeMillis));
     }
 
     private static void with(Path data, Consumer<InstanceFolder> work) {
@@ -235,7 +235,8 @@ class InstanceFolderTest {
                     assertThat(texts(data)).contains("old").hasSize(present ? 2 : 1);
                     if (!Files.exists(copy)) {
                         with(data, folder -> assertThat(folder.read()).isEqualTo(record(7)));
-                        assertThat(new RecoverFiles(data, () -> 0).pending()).contains(Request.RECOVER);
+                        assertThat(new RecoverFiles(data, System::currentTimeMillis).pending())
+                                .contains(Request.RECOVER);
                     }
                 });
 
