@@ -221,7 +221,7 @@ public enum ProblemCode {
             "check what the applications wrote last, and restart those that held a lock. Synchronous replication prevents such a loss in a failover"),
     /** The revision is ahead of the database's clock, so a restore could repeat revisions. */
     DATABASE_CLOCK(
-            "correct the clock of the database server. The problem ends when that clock has passed the revision"),
+            "correct the clock of the database server. The problem ends when that clock has passed the revision. If it was far ahead, use `snapshot save`, and `snapshot restore` into a new schema"),
     /**
      * This instance and the one in {@code subject} have written different data for the same log entries. The log in the
      * database is not truncated meanwhile.

@@ -103,10 +103,10 @@ record BackupRetention(
                 .toList();
         Plan plan =
                 new Plan(Stream.concat(recorded.stream(), unrecorded.stream()).toList(), new LinkedHashMap<>());
-        Later later = new Later(0, 0, false);
+        Later later = new Later(0, 0, -1);
         for (Entry backup : merge(recorded, unrecorded)) {
             plan.verdicts.put(backup, judgeOwn(backup, later, plan.own));
-            later = later.with(backup, coversThePast(backup));
+            later = later.with(backup, pastMillis(backup), coversThePast(backup));
         }
         all.forEach(backup -> plan.verdicts.putIfAbsent(backup, judgeOther(backup)));
         limitExtras(plan);
@@ -124,10 +124,17 @@ record BackupRetention(
                 .thenComparing(Entry::name);
     }
 
-    /** The own backups that are later than the one being judged. */
-    private record Later(int all, int clean, boolean coverThePast) {
-        Later with(Entry backup, boolean covers) {
-            return new Later(all + 1, clean + (isCorrupt(backup) ? 0 : 1), coverThePast || covers);
+    /**
+     * The own backups that are later than the one being judged.
+     *
+     * @param coverMillis the latest date among those that cover the past; -1 if there is none
+     */
+    private record Later(int all, int clean, long coverMillis) {
+        /** @param millis the backup's date, or 0 if that is in the future */
+        Later with(Entry backup, long millis, boolean covers) {
+            // A later backup with an earlier date had a slow clock, and so does not have the past that its date claims.
+            long cover = coverMillis >= millis ? coverMillis : covers ? millis : -1;
+            return new Later(all + 1, clean + (isCorrupt(backup) ? 0 : 1), cover);
         }
     }
 
@@ -138,7 +145,7 @@ record BackupRetention(
         if (!isReplaced(backup, own)) {
             return RetentionVerdict.NOT_REPLACED;
         }
-        boolean needed = count > 1 && !isCorrupt(backup) && !later.coverThePast;
+        boolean needed = count > 1 && !isCorrupt(backup) && later.coverMillis < pastMillis(backup);
         return needed ? RetentionVerdict.NEEDED : RetentionVerdict.REPLACED;
     }
 
@@ -231,19 +238,19 @@ record BackupRetention(
                         || origin.millis() > held.ancestry().beganMillis());
     }
 
-    /** Returns the recent backups of clusters that run beside this one with its token and addresses. */
-    List<Entry> rivals(List<Entry> all, long recentMillis) {
-        return all.stream()
-                .filter(backup -> {
-                    BackupOrigin origin = backup.origin();
-                    return origin != null
-                            && origin.scheduled()
-                            && !isOfTimeline(backup)
-                            && origin.owner().matches(owner)
-                            && origin.millis() > Math.max(held.ancestry().beganMillis(), nowMillis - recentMillis)
-                            && !isFuture(backup);
-                })
-                .toList();
+    /** Returns whether another timeline with this one's token and addresses has written a scheduled backup. */
+    boolean isOfTwin(Entry backup) {
+        BackupOrigin origin = backup.origin();
+        return origin != null
+                && origin.scheduled()
+                && !isOfTimeline(backup)
+                && origin.owner().matches(owner);
+    }
+
+    /** Returns whether a backup is dated within a recent time, and after this timeline began. */
+    boolean isRecent(Entry backup, long recentMillis) {
+        return backup.mark().millis() > Math.max(held.ancestry().beganMillis(), nowMillis - recentMillis)
+                && !isFuture(backup);
     }
 
     /** Merges two orders by time, since releases take turns during a rolling upgrade. */
@@ -274,6 +281,10 @@ record BackupRetention(
 
     boolean isOfTimeline(Entry backup) {
         return backup.origin() != null && held.is(backup.timelineId());
+    }
+
+    private long pastMillis(Entry backup) {
+        return isFuture(backup) ? 0 : BackupName.millisOf(backup.name());
     }
 
     private boolean isFuture(Entry backup) {

@@ -41,6 +41,7 @@ final class BackupTimer {
         long surveyNanos; // when the next survey is due
         long extraNanos; // the earliest time of a survey for a backup that the archive needs
         long overdueMillis; // 0 after a failure
+        boolean timely; // whether no backup was overdue after the last survey
         String failure = ""; // of the last survey or backup
         String loss = ""; // what the location has lost since the last backup
         String repaired = ""; // the last loss that a backup has made up for
@@ -96,12 +97,14 @@ final class BackupTimer {
     }
 
     /** Returns the task that begins now; {@code IDLE} for none. */
-    synchronized Work begin(boolean archiveNeedsBackup, long nowNanos) {
+    synchronized Work begin(boolean archiveNeedsBackup, long nowNanos, long nowMillis) {
+        // The wall clock also runs while the machine sleeps. A failure, and a slow backup, have their own pauses.
+        boolean early =
+                archiveNeedsBackup || !loss().isEmpty() || (leading != null && leading.timely && isOverdue(nowMillis));
         if (work != Work.IDLE) {
             return Work.IDLE;
         } else if (leading != null
-                && (nowNanos - leading.surveyNanos >= 0
-                        || ((archiveNeedsBackup || !loss().isEmpty()) && nowNanos - leading.extraNanos >= 0))) {
+                && (nowNanos - leading.surveyNanos >= 0 || (early && nowNanos - leading.extraNanos >= 0))) {
             work = Work.SURVEYING;
         } else if (nowNanos - checkNanos >= 0) {
             checkNanos = nextCheck(nowNanos);
@@ -218,6 +221,7 @@ final class BackupTimer {
         if (leading != null) {
             leading.failure = "";
             leading.overdueMillis = overdueAfter(lastMillis == 0 ? nowMillis : lastMillis);
+            leading.timely = !isOverdue(nowMillis);
             leading.surveyNanos = nowNanos + pauseNanos;
             leading.extraNanos = nowNanos + Math.max(EXTRA_NANOS_MIN, extraPause);
         }
@@ -230,6 +234,7 @@ final class BackupTimer {
             surveyed(Math.min(RETRY_NANOS_MAX, interval.toNanos()), extraPause, nowNanos, 0);
             leading.failure = error;
             leading.overdueMillis = 0;
+            leading.timely = false;
         }
         return first;
     }

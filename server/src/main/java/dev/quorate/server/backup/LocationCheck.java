@@ -10,8 +10,11 @@ import dev.quorate.server.backup.store.BackupStore.FullException;
 import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,10 @@ final class LocationCheck {
     private @Nullable Entry base; // the latest backup of this timeline at the last check
     private String decrypted = ""; // the last backup that this member's keys have fitted
     private String wrongKey = ""; // why they did not fit the last backup that it could read
+
+    private @Nullable TimelineId listedTimeline; // at the leader's last listing
+    private long listedNanos;
+    private Map<String, Long> twinsNanos = Map.of(); // when each backup of another timeline has appeared
 
     LocationCheck(BackupHost host, BackupCatalog catalog, BackupPruner pruner) {
         this.host = host;
@@ -99,10 +106,27 @@ final class LocationCheck {
         return reached >= expected ? "" : now == null ? "its backups" : "the segment with the entry " + (reached + 1);
     }
 
-    /** Returns a recent backup of another cluster with this one's token and addresses; empty if there is none. */
-    String findRival(List<Entry> backups) {
-        List<Entry> rivals =
-                host.retention().rivals(backups, 2 * host.config().interval().toMillis());
-        return rivals.isEmpty() ? "" : catalog.store.locate(rivals.get(0).name());
+    /**
+     * Returns a recent backup of another cluster with this one's token and addresses; empty if there is none. One that
+     * has appeared between two listings is recent whatever its date, unless this cluster descends from it.
+     */
+    String findRival(TimelineId timeline, List<Entry> backups) {
+        BackupRetention retention = host.retention();
+        Duration recent = host.config().interval().multipliedBy(2);
+        long now = host.clock().monotonicNanos();
+        long appeared =
+                timeline.equals(listedTimeline) && now - listedNanos < recent.toNanos() ? now : now - recent.toNanos();
+        List<Entry> twins = backups.stream().filter(retention::isOfTwin).toList();
+        twinsNanos = twins.stream()
+                .collect(Collectors.toMap(Entry::name, twin -> twinsNanos.getOrDefault(twin.name(), appeared)));
+        listedTimeline = timeline;
+        listedNanos = now;
+        return twins.stream()
+                .filter(twin -> (!retention.isOfLog(twin.latest())
+                                && now - twinsNanos.getOrDefault(twin.name(), appeared) < recent.toNanos())
+                        || retention.isRecent(twin, recent.toMillis()))
+                .map(twin -> catalog.store.locate(twin.name()))
+                .findFirst()
+                .orElse("");
     }
 }

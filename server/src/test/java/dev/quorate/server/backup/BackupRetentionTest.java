@@ -74,6 +74,16 @@ class BackupRetentionTest {
     }
 
     @Test
+    void letsNoBackupOfASlowClockCoverThePast() throws IOException {
+        add(OWN.withSerial(1), true, "01");
+        add(OWN.withSerial(2), true, "08");
+        add(OWN.withSerial(3), true, "02");
+        add(OWN.withSerial(4), true, "12");
+
+        assertThat(latestFirst(TWO_AT_NOON)).containsExactly(RECENT, NEEDED, RECENT, NEEDED);
+    }
+
+    @Test
     void deletesAnOutvotedBackupInsteadOfTheLastGoodOne() throws IOException {
         add(OWN, true, "12", "06", "02", "01");
         Files.createFile(folder.resolve(BackupName.markerOf(name("12"))));

@@ -591,6 +591,29 @@ class BackupScheduleTest {
     }
 
     @Test
+    void reportsAnotherClusterThatGainsABackupWhateverItsDate() throws IOException {
+        leader = true;
+        addBackup("backup-2016-05-01T05-30-00Z.db", Timelines.of(8));
+        pass(Duration.ZERO);
+        assertThat(schedule().problems()).isEmpty();
+        addBackup("backup-2016-05-01T11-30-00Z.db", Timelines.of(8));
+        pass(Duration.ofMinutes(1));
+        assertThat(schedule().problems()).singleElement().matches(ProblemCode.BACKUP_CONFLICT::is);
+        pass(INTERVAL.multipliedBy(2));
+        assertThat(schedule().problems()).isEmpty();
+    }
+
+    @Test
+    void writesABackupThatTheWallClockHasMadeOverdue() {
+        leader = true;
+        pass(Duration.ZERO);
+        clockErrorMillis = Duration.ofDays(3).toMillis();
+        pass(Duration.ofSeconds(10));
+        assertThat(files()).hasSize(2);
+        assertThat(schedule().problems()).isEmpty();
+    }
+
+    @Test
     void deletesTheRecordOfABackupThatWasMovedAway() throws IOException {
         leader = true;
         addBackup(OTHER, HISTORY);
