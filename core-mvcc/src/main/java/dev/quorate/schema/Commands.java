@@ -26,6 +26,9 @@ public final class Commands {
     private static final int ID = 1;
     private static final int HEADER = 100;
 
+    /** A field of the header that etcd lacks, and skips. Applying an entry never reads it. */
+    private static final int PROPOSED_MILLIS = 1000;
+
     private Commands() {}
 
     /** Decoded entry. */
@@ -37,12 +40,17 @@ public final class Commands {
      * @return the data of an entry
      */
     public static Bytes encode(CommandHeader header, Command<?> command) {
+        return encode(header, command, 0);
+    }
+
+    /** Encodes a command with the wall-clock time at which it is proposed; 0 for none. */
+    public static Bytes encode(CommandHeader header, Command<?> command, long millis) {
         ProtoWriter writer = new ProtoWriter(capacity(command));
         if (command.field() < HEADER) {
             write(writer, command);
-            write(writer, header);
+            write(writer, header, millis);
         } else {
-            write(writer, header);
+            write(writer, header, millis);
             write(writer, command);
         }
         return writer.toBytes();
@@ -70,6 +78,22 @@ public final class Commands {
         return new Decoded(header, command);
     }
 
+    /** Returns the time at which an entry was proposed; 0 if it has none, as those of etcd. */
+    public static long proposedMillis(Bytes data) {
+        for (ProtoReader entry = new ProtoReader(data); entry.next(); ) {
+            if (entry.field() != HEADER) {
+                entry.skip();
+                continue;
+            }
+            for (ProtoReader header = entry.message(); header.next(); header.skip()) {
+                if (header.field() == PROPOSED_MILLIS) {
+                    return header.varint();
+                }
+            }
+        }
+        return 0;
+    }
+
     private static CommandHeader withId(CommandHeader header, long id) {
         // Old versions of etcd send the request id in this field instead of the header.
         return header.id() == 0 ? new CommandHeader(id, header.username(), header.authRevision()) : header;
@@ -90,15 +114,16 @@ public final class Commands {
         return new CommandHeader(id, username, authRevision);
     }
 
-    private static void write(ProtoWriter writer, CommandHeader header) {
+    private static void write(ProtoWriter writer, CommandHeader header, long millis) {
         int mark = writer.begin(HEADER);
         writer.varint(1, header.id()).string(2, header.username()).varint(3, header.authRevision());
+        writer.varint(PROPOSED_MILLIS, millis);
         writer.end(mark);
     }
 
     private static int capacity(Command<?> command) {
         if (command instanceof Command.Put put) {
-            return put.request().key().length() + put.request().value().length() + 64;
+            return put.request().key().length() + put.request().value().length() + 72;
         }
         return 128;
     }

@@ -76,7 +76,7 @@ final class BackupRestore {
         }
         run(Objects.requireNonNull(file.toAbsolutePath().getParent()), List.of(), (timelines, point, scratch) -> {
             timelines.faults().forEach(this::warn);
-            write(timelines, point, file, scratch);
+            write(point, file, scratch);
             console.out().println("Snapshot saved at " + file);
         });
     }
@@ -99,7 +99,7 @@ final class BackupRestore {
                                 : end(timelines, point).revision());
             }
             Path file = scratch.resolve("verified.db");
-            LogMark reached = write(timelines, point, file, scratch);
+            LogMark reached = write(point, file, scratch);
             if (!timelines.faults().isEmpty()) {
                 throw new ExitException(ExitException.FAILED, String.join("; ", timelines.faults()));
             } else if (point.isOutvoted()) {
@@ -197,21 +197,18 @@ final class BackupRestore {
                 : timelines.latest(timeline);
     }
 
-    private LogMark write(BackupTimelines timelines, RestorePoint point, Path file, Path scratch) throws IOException {
+    private LogMark write(RestorePoint point, Path file, Path scratch) throws IOException {
         LogMark reached = BackupFetch.write(point, file, scratch, "bbolt", scratchWork);
         scratchWork.endProgress();
         console.out()
-                .println("restored revision " + reached.revision() + " of " + BackupCommands.time(reached.millis())
+                .println("restored revision " + reached.revision() + " of "
+                        + BackupCommands.time(
+                                time == null
+                                        ? reached.millis()
+                                        : time.toInstant().toEpochMilli())
                         + ", timeline " + point.timelineId() + ", from " + point.backup() + " and "
                         + (reached.index() - point.start().index()) + " log entries")
                 .flush();
-        if (time != null
-                && time.toInstant().toEpochMilli() > end(timelines, point).millis()) {
-            warn("the timeline ends before --time: the cluster was idle, or its later writes are not archived");
-        } else if (time != null && time.toInstant().toEpochMilli() - reached.millis() > 60_000) {
-            warn("this state is over a minute older than --time: the cluster was idle, or a later leader has archived"
-                    + " the next writes without their times; --rev reaches those");
-        }
         return reached;
     }
 

@@ -145,8 +145,12 @@ public final class Proposals {
             return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
         }
         long id = ids.next();
-        Bytes encoded = Commands.encode(new CommandHeader(id, caller.user(), caller.revision()), command);
-        if (encoded.length() > requestBytesMax && !isOfTheStart(command)) {
+        CommandHeader header = new CommandHeader(id, caller.user(), caller.revision());
+        Bytes encoded = Commands.encode(header, command, clock.wallMillis());
+        // The limit is etcd's, so the time does not count.
+        if (encoded.length() > requestBytesMax
+                && Commands.encode(header, command).length() > requestBytesMax
+                && !isOfTheStart(command)) {
             return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_LARGE.exception());
         }
         Proposal<R> proposal = new CommandProposal<>(id, encoded, command.kind(), clock.monotonicNanos(), response);

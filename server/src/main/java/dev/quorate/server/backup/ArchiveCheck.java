@@ -26,9 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -58,10 +56,9 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
     /**
      * Finds the end of the archive, and checks that it has no gap since the last full backup.
      *
-     * @param current the end as this member knows it
      * @return empty if another log has archived entries under this timeline
      */
-    Optional<Found> find(TimelineId timeline, List<Entry> backups, Supplier<@Nullable End> current) throws IOException {
+    Optional<Found> find(TimelineId timeline, List<Entry> backups) throws IOException {
         List<Entry> bases = BackupCatalog.basesOf(backups, timeline);
         if (bases.isEmpty()) {
             return Optional.of(fromNow(timeline));
@@ -94,18 +91,9 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
         }
         End end = new End(timeline, link.index(), link.hash(), mark);
         List<Long> gaps = new ArrayList<>();
-        // The entries before a backup are archived too, so that each moment can be restored. Further back, that needs
-        // this member's marks: without them, a restore to a time would return a much older state.
+        // The entries before a backup are archived too, so that each moment can be restored.
         for (End hole : log.isEmpty() ? holes(timeline, bases) : List.<End>of()) {
-            End own = withMarksAfter(hole, current.get());
-            // The first hole is ahead of this member after a lost answer, or once retention has deleted a backup. A
-            // later one may only seem so, because an upload has passed the first one since the listing.
-            if (own != null && (own.index() == hole.index() || !gaps.isEmpty()) && hasEntriesAfter(own.index())) {
-                // An outvoted leader may have noted another revision, at which a replay by release 0.0.7 would fail.
-                boolean differs =
-                        own.mark().index() == end.index() && own.mark().revision() != mark.revision();
-                return Optional.of(new Found(differs ? end : own, state, gaps));
-            } else if ((own != null || hole.index() >= bases.get(1).index()) && hasEntriesAfter(hole.index())) {
+            if (hasEntriesAfter(hole.index())) {
                 return Optional.of(new Found(hole.index() < end.index() ? hole : end, state, gaps));
             } else if (hole.index() < end.index()) {
                 gaps.add(hole.index() + 1);
@@ -160,7 +148,7 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
     }
 
     /** The other entries change nothing that a restore has to bring back. */
-    private static boolean isWrite(dev.quorate.raft.spi.Entry entry) {
+    static boolean isWrite(dev.quorate.raft.spi.Entry entry) {
         if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
             return false;
         }
@@ -202,11 +190,6 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
             next = base.index();
         }
         return holes;
-    }
-
-    /** Returns this member's end of the archive, if it has noted the times of all entries after a hole. */
-    private static @Nullable End withMarksAfter(End hole, @Nullable End own) {
-        return own != null && own.timeline().equals(hole.timeline()) && own.index() <= hole.index() ? own : null;
     }
 
     private boolean hasEntriesAfter(long index) {

@@ -5,7 +5,7 @@ import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.timeline.TimelineId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It has no effects, and reads no clock. Its monitor guards all state, so any thread may call it.
  */
 final class ArchiveState {
-    private static final int MARKS_MAX = 4096;
+    /** A segment needs only its last mark, but the latest ones may be of entries that are not durable yet. */
+    private static final int MARKS_MAX = 16;
 
     /** What a leader knows of its archive. Each new leadership begins with {@code UNREAD}. */
     enum Chain {
@@ -90,20 +91,9 @@ final class ArchiveState {
         if (mark.index() > known && (end == null || mark.index() >= end.index)) {
             marks.add(mark);
         }
-        for (long millis = 2_000; marks.size() > MARKS_MAX; millis *= 2) {
-            keepLastMarkOfEach(millis);
+        if (marks.size() > MARKS_MAX) {
+            marks.removeFirst();
         }
-    }
-
-    /** Thins by time, not by position, so that the start of a long outage is as precise as the rest. */
-    private void keepLastMarkOfEach(long millis) {
-        List<LogMark> kept = IntStream.range(0, marks.size())
-                .filter(i -> i == marks.size() - 1
-                        || marks.get(i).millis() / millis != marks.get(i + 1).millis() / millis)
-                .mapToObj(marks::get)
-                .toList();
-        marks.clear();
-        marks.addAll(kept);
     }
 
     /** Returns the index of the last mark that is not archived; 0 if there is none. */
@@ -111,8 +101,8 @@ final class ArchiveState {
         return marks.isEmpty() ? 0 : marks.getLast().index();
     }
 
-    synchronized List<LogMark> marksUpTo(long index) {
-        return marks.stream().filter(mark -> mark.index() <= index).toList();
+    synchronized Optional<LogMark> lastMarkUpTo(long index) {
+        return marks.reversed().stream().filter(mark -> mark.index() <= index).findFirst();
     }
 
     /** Sets the end of the archive to what the leader has found in the location. */

@@ -3,6 +3,7 @@ package dev.quorate.server.backup;
 
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.server.backup.BackupCatalog.Entry;
+import dev.quorate.server.backup.DatedStates.State;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.SegmentName;
 import dev.quorate.server.backup.state.BackupChoice;
@@ -12,16 +13,19 @@ import dev.quorate.server.backup.state.KnownSnapshot;
 import dev.quorate.server.backup.state.TimelineSelection;
 import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.timeline.Ancestry;
+import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -43,8 +47,12 @@ public final class BackupTimelines {
     private final Map<TimelineId, List<SegmentName>> logs;
     private final List<Span> spans = new ArrayList<>();
 
-    /** Consecutive states of one timeline. Each revision and each time from the first to the last can be restored. */
-    public record Span(TimelineId timeline, LogMark first, LogMark last, int backups, int segments) {}
+    /** Consecutive states of one timeline. Each revision from the first to the last can be restored. */
+    public record Span(TimelineId timeline, LogMark first, LogMark last, int backups, int segments) {
+        private boolean has(long revision) {
+            return first.revision() <= revision && revision <= last.revision();
+        }
+    }
 
     /** Reads a location. Blocks. */
     public BackupTimelines(BackupStore store) throws IOException {
@@ -152,7 +160,10 @@ public final class BackupTimelines {
                 .avoidingOutvoted(entries, logOf(base));
     }
 
-    /** Returns the state at a time. It has no write that a leader has applied later. */
+    /**
+     * Returns the state at a time: each write that was acknowledged before, and none that was requested later. Reads
+     * the segments up to it.
+     */
     public RestorePoint atTime(@Nullable TimelineId timeline, long millis) {
         TimelineId id = choose(
                 timeline,
@@ -160,26 +171,105 @@ public final class BackupTimelines {
                 "a backup up to " + Instant.ofEpochMilli(millis),
                 millis);
         Entry base = lastBackup(id, backup -> backup.mark().millis() <= millis);
-        if (timeline == null) {
-            requireNoSuccessorAt(id, millis);
-        }
         if (base.equals(latestOf(id))) {
             requireNoLaterBackup(base, millis);
         }
-        return RestorePoint.atTime(
+        DatedStates dated = new DatedStates(catalog.store.locate(""), statesAround(id, timeline == null), millis);
+        if (dated.isContradictory()) {
+            throw dated.contradiction(_ -> true);
+        }
+        TimeSearch search = search(base, millis);
+        if (search.isContradictory()) {
+            throw dated.contradiction(
+                    state -> !state.timeline().equals(id) || state.mark().index() <= search.orderlyIndex());
+        }
+        return RestorePoint.atIndex(catalog, base, logOf(base), search.index().orElseThrow(dated::unknown))
+                .avoidingOutvoted(entries, logOf(base));
+    }
+
+    /** Reads the log up to a time, and at least one segment more than those that are dated up to it. */
+    private TimeSearch search(Entry base, long millis) {
+        List<SegmentName> chain = SegmentName.chain(logOf(base), base.index());
+        long later = statesOf(base.timelineId(), _ -> true)
+                .map(State::mark)
+                .filter(mark -> mark.millis() >= millis)
+                .mapToLong(LogMark::index)
+                .filter(index -> index >= base.index())
+                .min()
+                .orElse(-1);
+        long dated = chain.stream()
+                .filter(name -> name.millis() <= millis)
+                .mapToLong(SegmentName::last)
+                .max()
+                .orElse(0);
+        TimeSearch search = new TimeSearch(base, millis, later);
+        RestorePoint.atIndex(
                         catalog,
                         base,
-                        logOf(base),
-                        millis,
-                        latestOf(id).latest().position().index())
-                .avoidingOutvoted(entries, logOf(base));
+                        chain,
+                        SegmentName.reach(base.mark(), chain).index())
+                .scan(segment -> {
+                    search.add(segment);
+                    return !search.hasPassed() || segment.lastIndex() <= dated;
+                });
+        return search;
+    }
+
+    /** Returns the states of a timeline, after those that it has inherited, and before those of its successors. */
+    private List<State> statesAround(TimelineId id, boolean withSuccessors) {
+        Ancestry ancestry = originOf(id).timeline().ancestry();
+        List<State> states = new ArrayList<>();
+        for (TimelineId ancestor : ancestry.forks().keySet()) {
+            Set<Long> revisions = new HashSet<>(); // an ancestor that is still running dates its state again and again
+            statesOf(ancestor, position -> ancestry.inherits(ancestor, position))
+                    .filter(state -> revisions.add(state.mark().revision()))
+                    .forEach(states::add);
+        }
+        Stream<TimelineId> successors =
+                spans.stream().map(Span::timeline).distinct().filter(other -> withSuccessors && succeeds(other, id));
+        Stream.concat(Stream.of(id), successors)
+                .flatMap(each -> statesOf(each, _ -> true))
+                .forEach(states::add);
+        return states;
+    }
+
+    /** Returns the states of one timeline in the order of its log. */
+    private Stream<State> statesOf(TimelineId id, Predicate<Position> wanted) {
+        List<LogMark> backups = entries.stream()
+                .filter(backup -> backup.isClean()
+                        && backup.isOf(id)
+                        && wanted.test(new Position(backup.link().term(), backup.index())))
+                .map(Entry::mark)
+                .toList();
+        Stream<LogMark> names = logs.getOrDefault(id, List.of()).stream()
+                .filter(name -> wanted.test(new Position(name.term(), name.last())))
+                .map(name -> new LogMark(name.last(), name.revision(), name.millis()));
+        List<LogMark> marks = new ArrayList<>();
+        Stream.concat(backups.stream(), names)
+                .sorted(Comparator.comparingLong(LogMark::index).thenComparingLong(LogMark::millis))
+                // A segment without a mark of its last entry is named after an earlier one.
+                .filter(mark -> marks.isEmpty()
+                        || mark.revision() > marks.getLast().revision()
+                        || mark.millis() > marks.getLast().millis()
+                        || backups.contains(mark))
+                .forEachOrdered(marks::add);
+        List<Span> own = spansOf(id);
+        return marks.stream()
+                .map(mark -> new State(
+                        id,
+                        mark,
+                        backups.contains(mark),
+                        own.stream()
+                                .anyMatch(span -> span.has(mark.revision())
+                                        && span.first.index() <= mark.index()
+                                        && mark.index() <= span.last.index())));
     }
 
     /** Returns the state at a revision. */
     public RestorePoint atRevision(@Nullable TimelineId timeline, long revision) {
         TimelineId id = choose(
                 timeline,
-                span -> span.first.revision() <= revision && revision <= span.last.revision(),
+                span -> span.has(revision),
                 "the revision " + revision + ", which is not archived, or was skipped by a recovery",
                 null);
         Entry base = lastBackup(
@@ -188,31 +278,6 @@ public final class BackupTimelines {
                         ? backup.mark().revision() <= revision
                         : backup.mark().revision() == revision);
         return RestorePoint.atRevision(catalog, base, logOf(base), revision).avoidingOutvoted(entries, logOf(base));
-    }
-
-    /** The last backup of a timeline may stay for its lost writes, while the retention deletes those of later ones. */
-    private void requireNoSuccessorAt(TimelineId id, long millis) {
-        boolean ended = spansOf(id).stream().allMatch(span -> span.last.millis() < millis);
-        Ancestry earlier = originOf(id).timeline().ancestry();
-        for (Span span : ended ? spans : List.<Span>of()) {
-            Ancestry later = originOf(span.timeline).timeline().ancestry();
-            // At any address, since the cluster may have moved. With another token, it may be an outlived drill.
-            boolean sameToken = originOf(span.timeline).owner().tokenHash()
-                    == originOf(id).owner().tokenHash();
-            boolean continues = (sameToken && later.descendsFrom(id)) || supersedes(span.timeline, id);
-            // Only its own records tell when a timeline began.
-            boolean unknown = later.forks().keySet().stream()
-                    .filter(ancestor -> !earlier.descendsFrom(ancestor))
-                    .anyMatch(ancestor -> spansOf(ancestor).isEmpty());
-            if ((later.beganMillis() <= millis || unknown) && continues) {
-                throw new SnapshotException(
-                        catalog.store.locate("") + " has no backup of the timeline that the cluster may have had at "
-                                + Instant.ofEpochMilli(millis) + ". The last state before that is --timeline="
-                                + id + " --rev="
-                                + latestOf(id).latest().revision(),
-                        null);
-            }
-        }
     }
 
     /** A backup that is missing, or whose record cannot be read, may be the one that was asked for. */

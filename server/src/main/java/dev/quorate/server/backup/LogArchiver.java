@@ -90,7 +90,7 @@ final class LogArchiver {
 
     /** Continues the archive at its end in the location. The listing was made after the timeline was agreed on. */
     void resume(TimelineId timeline, List<Entry> backups) throws IOException {
-        Found found = check.find(timeline, backups, state::end).orElse(null);
+        Found found = check.find(timeline, backups).orElse(null);
         if (found == null) {
             LOG.warn(
                     "a clone of this cluster, or this cluster before a rollback of its volumes, has archived other entries");
@@ -111,7 +111,7 @@ final class LogArchiver {
             if (!reportedGaps.contains(gap)) {
                 LOG.atWarn()
                         .addKeyValue("index", gap)
-                        .log("the WAL no longer has entries that are not archived, or the leader lacks their times;"
+                        .log("the WAL no longer has entries that are not archived;"
                                 + " the moments from that entry up to the next full backup cannot be restored");
             }
         }
@@ -150,7 +150,7 @@ final class LogArchiver {
             boolean needed = host.cluster().isLeader() || reached.index() < state.lastIndex();
             boolean obsolete = !catalog.store.isSeenByAllMembers() && trust.isObsolete(timeline, backups);
             if (needed && !obsolete && restorable.isPresent() && !check.isInDoubt(timeline, backups)) {
-                Found found = check.find(timeline.id(), backups, state::end).orElse(null);
+                Found found = check.find(timeline.id(), backups).orElse(null);
                 if (found != null && found.chain() == Chain.COMPLETE) {
                     reportGaps(found);
                     end = found.end();
@@ -218,7 +218,7 @@ final class LogArchiver {
 
     private void put(End from, Slice slice) throws IOException {
         long last = from.index() + slice.entries().size();
-        List<LogMark> marks = Stream.concat(Stream.of(from.mark()), state.marksUpTo(last).stream())
+        List<LogMark> marks = Stream.concat(Stream.of(from.mark()), state.lastMarkUpTo(last).stream())
                 .toList();
         long hash = from.hash() == 0 ? check.hashOf(from.index()) : from.hash();
         Segment segment = new Segment(
@@ -226,7 +226,8 @@ final class LogArchiver {
                 new LogLink(from.index(), slice.previousTerm(), hash),
                 marks,
                 slice.entries(),
-                host.cluster().memberId());
+                host.cluster().memberId(),
+                /* sparse= */ true);
         Bytes content = Checksums.append(segment.encode());
         catalog.store.requireSpace(content.length());
         try {

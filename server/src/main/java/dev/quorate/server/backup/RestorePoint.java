@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -78,39 +79,6 @@ public final class RestorePoint {
     static RestorePoint atRevision(
             BackupCatalog catalog, BackupCatalog.Entry base, List<SegmentName> log, long revision) {
         return new RestorePoint(catalog, base, SegmentName.chain(log, base.index()), NO_LIMIT, revision);
-    }
-
-    /**
-     * Returns the last state that a leader has observed up to a time.
-     *
-     * @param timelineEnd the last index of the timeline that the location has in any form
-     */
-    static RestorePoint atTime(
-            BackupCatalog catalog, BackupCatalog.Entry base, List<SegmentName> log, long millis, long timelineEnd) {
-        List<SegmentName> chain = SegmentName.chain(log, base.index());
-        RestorePoint all = new RestorePoint(catalog, base, chain, NO_LIMIT, NO_LIMIT);
-        int at = 0;
-        while (at < chain.size() && chain.get(at).millis() < millis) {
-            at++;
-        }
-        if (at == chain.size() && millis > base.mark().millis() && all.chainEnd() < timelineEnd) {
-            throw all.gap(log);
-        }
-        // Search all earlier segments for the last mark. After a leader change, the next segment may not repeat that
-        // mark, and the new leader's clock may be behind, so the segments' times do not locate it.
-        long index = base.index();
-        for (int i = at - 1; i >= 0 && chain.get(i).last() > index; i--) {
-            index = Math.max(index, all.read(i).lastMark().index());
-        }
-        // The marks of a later leader may be earlier, so the first mark after the time ends the search.
-        for (LogMark mark :
-                at == chain.size() ? List.<LogMark>of() : all.read(at).marks()) {
-            if (mark.millis() > millis && mark.index() > base.index()) {
-                break;
-            }
-            index = Math.max(index, mark.index());
-        }
-        return new RestorePoint(catalog, base, chain, index, NO_LIMIT);
     }
 
     /** Returns this state from the backup of a member that was not outvoted, if the log allows that. */
@@ -195,11 +163,22 @@ public final class RestorePoint {
 
     /** Reads the segments, and checks that each continues the one before. Reports how many entries it has read. */
     void verifyLog(LongConsumer progress) {
+        scan(segment -> {
+            progress.accept(segment.lastIndex() - base.index());
+            return true;
+        });
+    }
+
+    /** Passes the segments to a reader as long as it returns true, and checks that each continues the one before. */
+    void scan(Predicate<Segment> reader) {
         LogLink end = base.link();
         SegmentReader segments = new SegmentReader(catalog, chain);
         for (int i = 0; i < chain.size() && end.index() < lastIndex; i++) {
-            end = readAfter(segments, i, end).link(chain.get(i).last());
-            progress.accept(end.index() - base.index());
+            Segment segment = readAfter(segments, i, end);
+            if (!reader.test(segment)) {
+                return;
+            }
+            end = segment.link(segment.lastIndex());
         }
     }
 
@@ -259,23 +238,16 @@ public final class RestorePoint {
     }
 
     private Segment readAfter(SegmentReader segments, int position, LogLink end) {
-        Segment segment = read(position, segments::next);
+        Segment segment;
+        try {
+            segment = segments.next();
+        } catch (IOException e) {
+            throw failure(position, RestoreContext.explain(e, remedy(position, chain.get(position))));
+        }
         if (segment.link(end.index()).contradicts(end)) {
             throw unusable(position, "it continues another log; a clone of the cluster may use the same location");
         }
         return segment;
-    }
-
-    private Segment read(int position) {
-        return read(position, () -> catalog.read(chain.get(position)));
-    }
-
-    private Segment read(int position, RestoreContext.Attempt<Segment> download) {
-        try {
-            return download.run();
-        } catch (IOException e) {
-            throw failure(position, RestoreContext.explain(e, remedy(position, chain.get(position))));
-        }
     }
 
     private SnapshotException unusable(int position, String cause) {

@@ -174,7 +174,9 @@ final class ArchiveLog {
             case 11 -> random.nextBoolean() ? new AuthCommand.RoleAdd(key) : new AuthCommand.UserGrantRole(key, key);
             default -> new Command.Put(put);
         };
-        append(EntryType.NORMAL, Commands.encode(CommandHeader.of(world.nextSerial()), command));
+        append(
+                EntryType.NORMAL,
+                Commands.encode(CommandHeader.of(world.nextSerial()), command, world.proposalMillis()));
     }
 
     /** Applies the new entries of another log to the rows of this one. */

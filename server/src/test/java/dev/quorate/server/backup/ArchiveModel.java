@@ -73,6 +73,7 @@ final class ArchiveModel {
     final int sliceEntries;
     final long electionMillis;
     final boolean wrongClocks;
+    final boolean undatedWrites; // some go through a member of etcd
     Duration logInterval = LOG_INTERVAL;
     long nowMillis;
     boolean ambiguous; // whether the last history need not continue all others
@@ -109,6 +110,7 @@ final class ArchiveModel {
         disasters = oneIn(2);
         copies = oneIn(3);
         key = random.nextInt(2);
+        undatedWrites = seed % 5 == 3;
         int folders = List.of(0, 0, 1, 3).get(Math.floorMod(seed, 4));
         for (int i = 0; i < Math.max(1, folders); i++) {
             locations.add(new ArchiveLocation(this, folders == 0 ? null : work.resolve("backups-" + i)));
@@ -133,6 +135,16 @@ final class ArchiveModel {
 
     ArchiveMember leader() {
         return running.get(0).leader();
+    }
+
+    /** Returns the clock of the member that proposes the next write; 0 if it adds no time. */
+    long proposalMillis() {
+        if (running.isEmpty() || (undatedWrites && serial % 3 == 0)) {
+            return 0;
+        }
+        ArchiveMember proposer = running.get(0).members.get((int) (serial / 7 % 3));
+        clocks.used(proposer.clockErrorMillis, nowMillis);
+        return proposer.wallMillis();
     }
 
     long nextSerial() {
@@ -298,7 +310,11 @@ final class ArchiveModel {
             }
             step(true);
             if (tally.applies(
-                    Check.AT_ONCE, fault == Fault.NONE && locations.size() == 1 && !rules.hasRival(leader()))) {
+                    Check.AT_ONCE,
+                    fault == Fault.NONE
+                            && locations.size() == 1
+                            && !rules.hasRival(leader())
+                            && !rules.hasCopy(leader()))) {
                 require(
                         rules.lagSeconds(cluster) <= 2 * LOG_INTERVAL.toSeconds() + 2,
                         ArchiveRules.AT_ONCE,

@@ -28,6 +28,7 @@ import dev.quorate.server.timeline.TimelineState;
 import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,11 +44,13 @@ final class ArchiveRestores {
     private static final String REAL = "a restore gives a state that the cluster had";
     private static final String EARLY = "a restore by time has no later write";
     private static final String OLDER = "a restore never gives an older state silently";
+    private static final String PLACED = "with right clocks, each time of a span can be restored";
     private static final String PASSING = "only damage gets the advice to restore an earlier state";
     private static final String HIDDEN = "no filter hides a later timeline";
     private static final String REMEDY = "the error of a restore has a remedy that works";
 
     private static final Pattern REVISION = Pattern.compile("--timeline=(\\w+) --rev=(\\d+)");
+    private static final Pattern TIME = Pattern.compile("--timeline=(\\w+) --time=(\\S+Z)");
     private static final Pattern HISTORY = Pattern.compile("(?:choose one of |--timeline=)(\\w+)");
     private static final Pattern SETTING = Pattern.compile("To restore [^']*'[^#]*(#timelines=[^']+)'");
     private static final Pattern SEGMENTS = Pattern.compile("move away (\\S+) and the later names");
@@ -105,13 +108,39 @@ final class ArchiveRestores {
         } catch (SnapshotException e) {
             world.require(!sound, "each revision of a span can be restored", FailureText.of(e));
         }
+        // What a clone has archived under the ID of an ancestor looks like a part of that ancestor.
+        if (world.tally.applies(Check.TIME_PLACED, sound && !world.wrongClocks && !world.events.contains("cloned"))) {
+            long start = span.first().millis();
+            long end = span.last().millis();
+            for (long time : List.of(start, end, world.undatedWrites ? end : between(start, Math.max(start, end)))) {
+                try {
+                    checkTime(location, time, fetch(location, any -> any.atTime(span.timeline(), time)));
+                } catch (SnapshotException e) {
+                    world.require(false, PLACED, FailureText.of(e));
+                }
+            }
+        }
         if (world.oneIn(3)) {
             bootstrap(world.oneIn(2) ? world.leader().cluster.log.site : world.random.nextInt(2));
         }
     }
 
     private void restoreTime(ArchiveLocation location, long millis) throws IOException {
-        follow(location, () -> checkTime(location, millis, fetch(location, any -> any.atTime(null, millis))), 0);
+        follow(
+                location,
+                () -> {
+                    Restored restored = fetch(location, any -> any.atTime(null, millis));
+                    checkTime(location, millis, restored);
+                    for (Stored backup : location.isDamaged() || world.rules.isMixed(restored.id)
+                            ? List.<Stored>of()
+                            : location.backups()) {
+                        world.require(
+                                world.rules.succeededMillis(restored.log, backup.log()) > millis - skewSince(restored),
+                                OLDER,
+                                backup);
+                    }
+                },
+                0);
     }
 
     private long between(long first, long last) {
@@ -150,9 +179,26 @@ final class ArchiveRestores {
             world.require(!error.contains("request rate"), PASSING, error);
             Matcher revision = REVISION.matcher(error);
             Matcher history = HISTORY.matcher(error);
-            if (revision.find()) {
+            Matcher time = TIME.matcher(error);
+            if (time.find()) {
+                TimelineId id = Objects.requireNonNull(TimelineId.parse(time.group(1)));
+                world.require(
+                        depth == 0 || world.wrongClocks || location.isDamaged() || world.events.contains("cloned"),
+                        REMEDY,
+                        error);
+                if (depth == 0) {
+                    follow(
+                            location,
+                            () -> fetch(
+                                    location,
+                                    any -> any.atTime(
+                                            id, Instant.parse(time.group(2)).toEpochMilli())),
+                            1);
+                }
+            } else if (revision.find()) {
                 long id = Long.parseUnsignedLong(revision.group(1), 16);
-                world.require(depth == 0 || location.isDamaged() || world.rules.isMixed(id), REMEDY, error);
+                boolean misdated = error.contains("a clock was wrong");
+                world.require(depth == 0 || misdated || location.isDamaged() || world.rules.isMixed(id), REMEDY, error);
                 follow(location, () -> fetchRevision(location, id, Long.parseLong(revision.group(2))), depth + 1);
                 world.events.add("remedy followed");
             } else if (history.find()) {
@@ -428,38 +474,15 @@ final class ArchiveRestores {
         world.require(BackupModel.START + sent + world.clocks.slowestSince(sent) <= millis, EARLY, restored.index);
         if (world.tally.applies(Check.TIME, !location.isDamaged())) {
             world.tally.countIf(Check.TIME_WITH_SKEW, skewSince(restored) > 0);
-            checkHasWritesUpTo(location, millis - skewSince(restored), restored);
+            checkHasWritesUpTo(millis - skewSince(restored), restored);
         }
     }
 
-    private void checkHasWritesUpTo(ArchiveLocation location, long millis, Restored restored) {
-        for (Stored backup : location.backups()) {
-            world.require(world.rules.succeededMillis(restored.log, backup.log()) > millis, OLDER, backup);
-        }
-        List<Stored> log = location.segments(restored.id);
-        for (Stored segment : log) {
-            boolean overlaps = log.stream()
-                    .anyMatch(other -> !other.equals(segment)
-                            && other.first() <= segment.last()
-                            && other.last() >= segment.first());
-            for (LogMark mark : overlaps ? List.<LogMark>of() : marksOf(location, segment)) {
-                // Of two segments with an entry, a restore reads one, which may give it the later time.
-                boolean twice = log.stream()
-                        .filter(any -> any.first() <= mark.index() && mark.index() <= any.last())
-                        .anyMatch(any -> marksOf(location, any).stream()
-                                .noneMatch(own -> own.index() >= mark.index() && own.millis() < millis));
-                world.require(mark.millis() >= millis || mark.index() <= restored.index || twice, OLDER, mark);
-            }
-        }
-    }
-
-    private static List<LogMark> marksOf(ArchiveLocation location, Stored segment) {
-        try {
-            return new BackupCatalog(location.open())
-                    .read(Objects.requireNonNull(SegmentName.parse(segment.name())))
-                    .marks();
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+    private void checkHasWritesUpTo(long millis, Restored restored) {
+        ArchiveLog.State next = restored.log.firstWriteAfter(restored.index);
+        world.require(
+                next == null || BackupModel.START + next.sentMillis() >= millis,
+                OLDER,
+                restored.index + " for " + millis);
     }
 }

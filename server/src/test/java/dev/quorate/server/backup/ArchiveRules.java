@@ -47,6 +47,7 @@ final class ArchiveRules {
         NO_LATER_WRITE,
         TIME,
         TIME_WITH_SKEW,
+        TIME_PLACED,
         CHOSEN_TIMELINE
     }
 
@@ -105,6 +106,15 @@ final class ArchiveRules {
                 && objectsOf(history)
                         .anyMatch(object ->
                                 !object.isTimelineRecord() && !member.cluster.log.shares(object.log(), object.last()));
+    }
+
+    /**
+     * Returns whether a copy of a member's cluster has stored anything, so that each new leader asks its peers first.
+     */
+    boolean hasCopy(ArchiveMember member) {
+        return member.location.stored.values().stream()
+                .anyMatch(object ->
+                        object.history() != 0 && object.log().originals.contains(member.cluster.log));
     }
 
     private Stream<Stored> objectsOf(long history) {
@@ -290,7 +300,15 @@ final class ArchiveRules {
             Stream<String> later = Stream.concat(
                     all.stream().filter(other -> replaces(other, deleted)).map(Stored::backup),
                     withoutRecord(location).filter(name -> location.folder != null));
-            world.require(later.anyMatch(name -> BackupName.millisOf(name) <= start), PAST, deleted.name());
+            long own = BackupName.millisOf(deleted.backup());
+            long earliest = BackupName.isFuture(
+                            own, BackupModel.START + world.nowMillis + world.clocks.slowestSince(world.idleMillis))
+                    ? 0
+                    : own;
+            world.require(
+                    later.map(BackupName::millisOf).anyMatch(date -> earliest <= date && date <= start),
+                    PAST,
+                    deleted.name());
         }
     }
 
@@ -302,6 +320,9 @@ final class ArchiveRules {
             return;
         }
         Stored described = location.stored.getOrDefault(BackupName.recordOf(object.name()), object);
+        if (shared.contains(described.history()) && Timelines.idOf(member.history.get()) != described.history()) {
+            objectLost(); // for a copy that still has that timeline
+        }
         if (shared.contains(described.history())
                 && described.log() != own
                 && (object.isSegment()

@@ -53,7 +53,8 @@ class StoredFormatsTest {
                     new Entry(12, 13, EntryType.NORMAL, Bytes.EMPTY),
                     new Entry(12, 14, EntryType.NORMAL, Bytes.utf8("put")),
                     new Entry(12, 15, EntryType.CONF_CHANGE, Bytes.utf8("add"))),
-            /* writer= */ 0);
+            /* writer= */ 0,
+            /* sparse= */ false);
 
     @TempDir
     Path folder;

@@ -149,7 +149,8 @@ class ServerProtoTest {
                         new LogLink(4, 5, 6),
                         List.of(new LogMark(4, 7, 8)),
                         List.of(new Entry(9, 5, EntryType.CONF_CHANGE, Bytes.utf8("x"))),
-                        /* writer= */ 0));
+                        /* writer= */ 0,
+                        /* sparse= */ false));
         assertEncodes(message, segment.encode());
     }
 

@@ -4,7 +4,7 @@ package dev.quorate.server.backup.segment;
 import org.apiguardian.api.API;
 
 /**
- * A state that a leader has observed. Entries have no time of their own.
+ * A state that a leader has observed.
  *
  * @param index of the last applied entry
  * @param revision of the keys after that entry

@@ -19,9 +19,11 @@ import org.apiguardian.api.API;
  * @param marks in the order of their indexes, at least one. The first is the last mark before these entries
  * @param entries at least one
  * @param writer the member that has observed the marks of these entries; 0 if it is not known
+ * @param sparse whether it has only its first and its last mark; otherwise its writer has noted one each second
  */
 @API(status = API.Status.INTERNAL)
-public record Segment(TimelineId timeline, LogLink previous, List<LogMark> marks, List<Entry> entries, long writer) {
+public record Segment(
+        TimelineId timeline, LogLink previous, List<LogMark> marks, List<Entry> entries, long writer, boolean sparse) {
     private static final int FORMAT = 1;
 
     private static final List<EntryType> TYPES = List.of(EntryType.values());
@@ -72,13 +74,14 @@ public record Segment(TimelineId timeline, LogLink previous, List<LogMark> marks
                     .bytes(3, entry.data())
                     .end(start);
         }
-        return out.varint(8, writer).toBytes();
+        return out.varint(8, writer).varint(9, sparse ? 1 : 0).toBytes();
     }
 
     /** Throws {@link MalformedProtoException} unless the bytes are a segment in a format that this release knows. */
     public static Segment decode(Bytes bytes) {
         long[] header = new long[6];
         long writer = 0;
+        boolean sparse = false;
         List<LogMark> marks = new ArrayList<>();
         List<Entry> entries = new ArrayList<>();
         for (ProtoReader in = new ProtoReader(bytes); in.next(); ) {
@@ -92,6 +95,7 @@ public record Segment(TimelineId timeline, LogLink previous, List<LogMark> marks
                 case 6 -> marks.add(decodeMark(in.message()));
                 case 7 -> entries.add(decodeEntry(in.message(), header[3] + 1 + entries.size()));
                 case 8 -> writer = in.varint();
+                case 9 -> sparse = in.varint() != 0;
                 default -> in.skip();
             }
             if (header[1] != FORMAT) {
@@ -102,7 +106,12 @@ public record Segment(TimelineId timeline, LogLink previous, List<LogMark> marks
             throw new MalformedProtoException("it is incomplete");
         }
         Segment segment = new Segment(
-                new TimelineId(header[2]), new LogLink(header[3], header[4], header[5]), marks, entries, writer);
+                new TimelineId(header[2]),
+                new LogLink(header[3], header[4], header[5]),
+                marks,
+                entries,
+                writer,
+                sparse);
         if (marks.stream().anyMatch(mark -> mark.index() > segment.lastIndex())) {
             throw new MalformedProtoException("it has a mark after its last entry");
         }
