@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -146,7 +147,7 @@ class LateCallTest {
             awaitRequest(server);
             while (ends.size() < 24) {
                 ends.add(put(Bytes.wrap(new byte[1 << 20])));
-                Thread.sleep(10);
+                LockSupport.parkNanos(10_000_000); // so that the calls are written one after the other
             }
             server.getOutputStream().write(GOAWAY_AFTER_ANY_STREAM);
             server.shutdownOutput();

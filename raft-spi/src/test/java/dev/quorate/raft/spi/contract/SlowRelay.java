@@ -12,6 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /** Relays connections on loopback, each direction of each at a limited rate. */
 public final class SlowRelay implements AutoCloseable {
@@ -63,9 +64,9 @@ public final class SlowRelay implements AutoCloseable {
             for (int read; (read = from.getInputStream().read(buffer)) >= 0; ) {
                 bytes.addAndGet(read);
                 to.getOutputStream().write(buffer, 0, read);
-                Thread.sleep(read * 1000L / bytesPerSecond);
+                LockSupport.parkNanos(read * 1_000_000_000L / bytesPerSecond);
             }
-        } catch (IOException | InterruptedException e) {
+        } catch (IOException e) {
             // one end has closed
         }
     }
