@@ -3,6 +3,7 @@ package dev.quorate.ctl.doctor;
 
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Auth;
+import dev.quorate.api.inbound.Cluster;
 import dev.quorate.api.model.AuthenticateResponse;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.MemberListResponse;
@@ -126,12 +127,11 @@ final class Examination {
         var members = cluster.thenCompose(service -> service.memberList(false))
                 .thenApplyAsync(this::follow, Examination::start);
         var readBegan = members.thenApply(_ -> console.timer().monotonicNanos());
-        var read = members.thenCompose(
-                list -> cluster.join().memberList(status.join().leader() != 0));
+        var read = members.thenCompose(_ -> read(cluster.join(), status.join()));
         // This linearizable read begins after the members have reported their revisions. Afterwards, the member must
         // have reached the highest of those revisions, unless its data differs.
         var current = read.thenCombine(surveyed, (list, all) -> cluster.join())
-                .thenCompose(service -> service.memberList(status.join().leader() != 0))
+                .thenCompose(service -> read(service, status.join()))
                 .thenCompose(list -> remote.join().maintenance().status());
         // A single member has no peer to compare with, so it is not asked for a hash.
         var hash = current.thenCompose(answer -> members.join().size() == 1
@@ -161,13 +161,7 @@ final class Examination {
             StatusResponse known =
                     answer(status, gaps, Check.VERSIONS, Check.ALARMS).orElse(null);
             String silence = silence(failure(remote), gaps);
-            answer(read, gaps, Check.QUORUM);
-            long now = console.timer().monotonicNanos();
-            if (!read.isDone()
-                    && known != null
-                    && now - readBegan.exceptionally(_ -> now).getNow(now) < READ_NANOS_MIN) {
-                gaps.put(Check.QUORUM, Source.HURRIED);
-            }
+            answerRead(read, readBegan, known != null, gaps);
             var page = failure(late).isEmpty() ? late : early;
             var own = page.thenCompose(samples -> requireOwn(samples, known));
             boolean listed =
@@ -193,6 +187,22 @@ final class Examination {
                             : 0,
                     listed ? list.join() : null);
         };
+    }
+
+    /** The read is linearizable if the member knows a leader. */
+    private static CompletableFuture<?> read(Cluster member, StatusResponse status) {
+        return member.memberList(status.leader() != 0);
+    }
+
+    private void answerRead(
+            CompletableFuture<?> read, CompletableFuture<Long> beganNanos, boolean hasStatus, Map<Check, String> gaps) {
+        answer(read, gaps, Check.QUORUM);
+        long now = console.timer().monotonicNanos();
+        if (!read.isDone()
+                && hasStatus
+                && now - beganNanos.exceptionally(_ -> now).getNow(now) < READ_NANOS_MIN) {
+            gaps.put(Check.QUORUM, Source.HURRIED);
+        }
     }
 
     private CompletableFuture<Samples> metrics(String address, Map<String, List<Expiry>> chains) {

@@ -49,6 +49,9 @@ final class LogArchiver {
     private static final Logger LOG = Logs.of(LogArchiver.class);
     private static final long CLOSE_MILLIS_MAX = 3_000;
 
+    /** The time of a mark that was noted late, when another leader may already have acknowledged later writes. */
+    private static final long LATE = -1;
+
     private final BackupHost host;
     private final BackupCatalog catalog;
     private final LogSource source;
@@ -58,6 +61,7 @@ final class LogArchiver {
     private final WriterTrust trust;
     private final ArchiveState state = new ArchiveState();
     private CompletableFuture<Void> upload = CompletableFuture.completedFuture(null); // the last one
+    private long tickNanos;
     private long dueNanos; // when the next upload is due
     private String failure = ""; // of the last upload
     private List<Long> reportedGaps = List.of(); // the last ones, so that their warnings are not repeated
@@ -71,6 +75,7 @@ final class LogArchiver {
         catalog = check.catalog();
         source = check.source();
         clock = host.clock();
+        tickNanos = clock.monotonicNanos();
     }
 
     /** Returns why the last upload has failed; empty if it has not. */
@@ -123,12 +128,30 @@ final class LogArchiver {
         long now = clock.monotonicNanos();
         boolean led = state.setLeading(leader);
         if (leader || led) {
-            state.add(source.mark());
+            note(leader && now - tickNanos < 2 * BackupSchedule.TICK_NANOS);
         }
+        tickNanos = now;
         dueNanos = led ? dueNanos : now;
         if ((leader ? now - dueNanos >= 0 : led) && startUpload()) {
             dueNanos = now + host.config().logInterval().toNanos() - BackupSchedule.TICK_NANOS / 2;
         }
+    }
+
+    private void note(boolean timely) {
+        LogMark mark = source.mark();
+        state.add(timely ? mark : new LogMark(mark.index(), mark.revision(), LATE));
+    }
+
+    /** Dates a late mark just after the proposal of its entry, which precedes each later write. */
+    private LogMark dated(LogMark mark, Slice slice) {
+        if (mark.millis() != LATE) {
+            return mark;
+        }
+        long proposed = slice.entries().stream()
+                .filter(entry -> entry.index() == mark.index())
+                .mapToLong(TimeSearch::proposedMillis)
+                .sum();
+        return new LogMark(mark.index(), mark.revision(), proposed == 0 ? clock.wallMillis() : proposed + 1);
     }
 
     private synchronized boolean startUpload() {
@@ -218,7 +241,9 @@ final class LogArchiver {
 
     private void put(End from, Slice slice) throws IOException {
         long last = from.index() + slice.entries().size();
-        List<LogMark> marks = Stream.concat(Stream.of(from.mark()), state.lastMarkUpTo(last).stream())
+        List<LogMark> marks = Stream.concat(
+                        Stream.of(from.mark()),
+                        state.lastMarkUpTo(last).stream().map(mark -> dated(mark, slice)))
                 .toList();
         long hash = from.hash() == 0 ? check.hashOf(from.index()) : from.hash();
         Segment segment = new Segment(
@@ -265,7 +290,7 @@ final class LogArchiver {
         boolean led;
         synchronized (this) {
             led = state.setLeading(true);
-            state.add(source.mark());
+            note(false);
             startUpload();
         }
         awaitUpload(deadline);

@@ -49,6 +49,11 @@ final class TimeSearch {
         dates.add(base.mark().millis());
     }
 
+    /** Returns 0 for an entry without a time. */
+    static long proposedMillis(Entry entry) {
+        return entry.type() == EntryType.NORMAL ? Commands.proposedMillis(entry.data()) : 0;
+    }
+
     /** Reads the next segment, which may overlap the one before. */
     void add(Segment segment) {
         steady &= !segment.sparse() && (writer == 0 || writer == segment.writer());
@@ -65,7 +70,7 @@ final class TimeSearch {
         for (Entry entry : segment.entries(position, last)) {
             position = entry.index();
             steady &= entry.term() == term;
-            long proposed = entry.type() == EntryType.NORMAL ? Commands.proposedMillis(entry.data()) : 0;
+            long proposed = proposedMillis(entry);
             if (proposed != 0) {
                 dates.add(proposed);
                 leftOrder |= !dates.isBefore();

@@ -17,6 +17,7 @@ import dev.quorate.server.backup.ArchiveLocation.Stored;
 import dev.quorate.server.backup.ArchiveMember.Cluster;
 import dev.quorate.server.backup.ArchiveRestores.Restored;
 import dev.quorate.server.backup.ArchiveRules.Check;
+import dev.quorate.server.backup.segment.SegmentName;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.Environment;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -193,6 +195,7 @@ final class ArchiveModel {
                 checkProgress();
             }
             checkBounds();
+            checkPausedLeader();
             return events;
         } finally {
             close();
@@ -638,5 +641,24 @@ final class ArchiveModel {
         rules.checkBounds(running.get(0).leader());
         events.add("bounded");
         restores.check(running.get(0).leader().location);
+    }
+
+    /** During the pause, another leader could have acknowledged later writes. */
+    private void checkPausedLeader() throws IOException {
+        running.get(0).log.write();
+        long written = BackupModel.START + nowMillis;
+        nowMillis += 10_000;
+        for (int second = 0; second < PROGRESS_SECONDS; second++) {
+            step(false);
+        }
+        for (Stored segment :
+                leader().location.segments(Timelines.idOf(leader().history.get()))) {
+            long dated =
+                    Objects.requireNonNull(SegmentName.parse(segment.name())).millis();
+            require(
+                    undatedWrites || dated <= written + 1,
+                    "a paused leader dates no state after its pause",
+                    segment.name());
+        }
     }
 }

@@ -275,6 +275,10 @@ class BackupScheduleTest {
         assertThat(work.resolve("backups").resolve(files().get(0))).hasContent(ROWS + "good");
         assertThat(count("success")).isEqualTo(1);
         assertThat(metrics.value("quorate_backup_last_size_bytes")).isEqualTo(ROWS.length() + 4);
+
+        clockErrorMillis = Duration.ofDays(3).toMillis(); // as after a sleep, which makes a backup overdue
+        pass(Duration.ofSeconds(10));
+        assertThat(files()).hasSize(2);
     }
 
     @Test
@@ -588,29 +592,10 @@ class BackupScheduleTest {
         assertThat(schedule().problems()).singleElement().matches(ProblemCode.BACKUP_CONFLICT::is);
         pass(INTERVAL.multipliedBy(2));
         assertThat(schedule().problems()).isEmpty();
-    }
-
-    @Test
-    void reportsAnotherClusterThatGainsABackupWhateverItsDate() throws IOException {
-        leader = true;
-        addBackup("backup-2016-05-01T05-30-00Z.db", Timelines.of(8));
-        pass(Duration.ZERO);
-        assertThat(schedule().problems()).isEmpty();
-        addBackup("backup-2016-05-01T11-30-00Z.db", Timelines.of(8));
+        pass(Duration.ofMinutes(1));
+        addBackup("backup-2016-05-01T11-30-00Z.db", Timelines.of(8)); // a new one counts whatever its date
         pass(Duration.ofMinutes(1));
         assertThat(schedule().problems()).singleElement().matches(ProblemCode.BACKUP_CONFLICT::is);
-        pass(INTERVAL.multipliedBy(2));
-        assertThat(schedule().problems()).isEmpty();
-    }
-
-    @Test
-    void writesABackupThatTheWallClockHasMadeOverdue() {
-        leader = true;
-        pass(Duration.ZERO);
-        clockErrorMillis = Duration.ofDays(3).toMillis();
-        pass(Duration.ofSeconds(10));
-        assertThat(files()).hasSize(2);
-        assertThat(schedule().problems()).isEmpty();
     }
 
     @Test

@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
  *
  * @param index of the last applied entry
  * @param revision of the keys after that entry
- * @param millis a time by the leader's clock at which that entry was already applied
+ * @param millis a time at which that entry was the last applied one, or else the last that was proposed
  */
 @API(status = API.Status.INTERNAL)
 public record LogMark(long index, long revision, long millis) {}

@@ -58,15 +58,7 @@ final class GrpcPeerTransport extends AbstractPeerTransport<GrpcPeer> {
                 settings.tls(),
                 settings.dialTimeoutNanos(),
                 settings.sockets().localAddress());
-        PeerContext opened = new PeerContext(
-                loop,
-                channels,
-                identity,
-                filter(),
-                observer,
-                settings.sockets(),
-                settings.dialTimeoutNanos(),
-                settings.messageBytesMax());
+        PeerContext opened = new PeerContext(loop, channels, identity, filter(), observer, settings);
         context = opened;
         PeerService service =
                 new PeerService(opened, id -> findOrAdd(id, List::of), handlers(), snapshotThreads(), incoming);

@@ -2,6 +2,7 @@
 package dev.quorate.transport.grpc.peer;
 
 import dev.quorate.raft.spi.PeerObserver;
+import dev.quorate.raft.spi.PeerSettings;
 import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.transport.peer.InboundMessageFilter;
 
@@ -12,8 +13,7 @@ import dev.quorate.transport.peer.InboundMessageFilter;
  * @param identity identity of this member
  * @param filter passes received messages to the receiver
  * @param observer notified about traffic and connections
- * @param dialTimeoutNanos time limit for establishing a connection
- * @param messageBytesMax maximum length of a received message
+ * @param settings has the timeouts and limits
  */
 record PeerContext(
         PeerEventLoop loop,
@@ -21,6 +21,16 @@ record PeerContext(
         IdentityMetadata identity,
         InboundMessageFilter filter,
         PeerObserver observer,
-        PeerSockets sockets,
-        long dialTimeoutNanos,
-        long messageBytesMax) {}
+        PeerSettings settings) {
+    PeerSockets sockets() {
+        return settings.sockets();
+    }
+
+    long dialTimeoutNanos() {
+        return settings.dialTimeoutNanos();
+    }
+
+    long messageBytesMax() {
+        return settings.messageBytesMax();
+    }
+}

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.raft.spi.PeerIdentity;
 import dev.quorate.raft.spi.PeerObserver;
-import dev.quorate.raft.spi.PeerSockets;
+import dev.quorate.raft.spi.PeerSettings;
 import dev.quorate.raft.spi.contract.Recorder;
 import dev.quorate.transport.peer.InboundMessageFilter;
 import io.grpc.Status;
@@ -56,9 +56,7 @@ class PeerStreamTest {
                 new IdentityMetadata(identity),
                 filter,
                 PeerObserver.NONE,
-                PeerSockets.DEFAULTS,
-                1,
-                1_000);
+                new PeerSettings(identity, List.of(), null, 1, 1_000));
         GrpcPeer peer = new GrpcPeer(2, context);
         ExhaustedCall call = new ExhaustedCall();
         peer.streamOpened(new PeerStream(call, peer, true)); // sends a ping
