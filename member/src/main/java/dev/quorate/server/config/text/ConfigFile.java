@@ -144,7 +144,7 @@ public final class ConfigFile {
                                     + ": a key or value has more than " + SCALAR_CHARS_MAX + " characters");
                 } else if (event instanceof DocumentStartEvent start
                         && start.getTags().values().stream().anyMatch(prefix -> prefix.length() > NAME_CHARS_MAX)) {
-                    throw new IllegalArgumentException("a %TAG directive is too long"); // each node would get a copy
+                    throw new IllegalArgumentException("a TAG directive is too long"); // each node would get a copy
                 } else if (event instanceof CollectionEndEvent) {
                     depth--;
                 } else if (event instanceof CollectionStartEvent && ++depth > DEPTH_MAX) {
