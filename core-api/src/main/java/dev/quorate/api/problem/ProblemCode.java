@@ -86,7 +86,10 @@ public enum ProblemCode {
                     + " proxy or firewall that cuts connections, or an MTU that drops large packets (test it with ping -M do -s SIZE)"),
     /** A peer's clock differs by more than a second. */
     MEMBERS_CLOCK("synchronize the clocks, for example with NTP"),
-    /** A follower is more than 5,000 entries behind. */
+    /**
+     * A follower is more than 5,000 entries behind, or a connected voter lacks entries that were committed 10 seconds
+     * ago.
+     */
     LAG_FOLLOWER("unless it catches up, check its disk, CPU and network"),
     /** The member has been sending, receiving or installing a snapshot for more than five seconds. */
     LAG_SNAPSHOT("wait, and restart neither member; if it is too slow, check their disks and the network"),

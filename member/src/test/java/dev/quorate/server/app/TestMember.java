@@ -90,7 +90,7 @@ public final class TestMember implements AutoCloseable {
     public final List<Boolean> flushesOnPool = new CopyOnWriteArrayList<>(); // one per flush of storage
     private final ThreadLocal<Boolean> onPool = ThreadLocal.withInitial(() -> false);
     private final AtomicLong nanos = new AtomicLong(1_000_000_000_000L);
-    private final Clock clock = new Clock() {
+    public final Clock clock = new Clock() {
         @Override
         public long monotonicNanos() {
             return nanos.get();

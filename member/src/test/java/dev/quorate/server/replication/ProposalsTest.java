@@ -47,7 +47,9 @@ final class ProposalsTest {
     private void commitPut(Bytes key) {
         test.log.resume();
         test.log.propose(
-                Commands.encode(CommandHeader.of(nextId), new Command.Put(PutRequest.of(key, key))), reason -> {});
+                Commands.encode(
+                        CommandHeader.of(nextId), new Command.Put(PutRequest.of(key, key)), test.clock.wallMillis()),
+                reason -> {});
     }
 
     private long count(Bytes key) {
