@@ -407,6 +407,8 @@
       <plugin>
         <!-- An IDE shows the Javadoc from these jars. The build of ./quorated ends before this phase. -->
         <artifactId>maven-source-plugin</artifactId><version>3.5.0</version>
+        <!-- With LICENSE as a resource, it would walk the target folders of all modules, and fail when another build deletes a file there. -->
+        <configuration><excludeResources>true</excludeResources><forceCreation>true</forceCreation></configuration>
         <executions><execution><id>sources</id><phase>verify</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
       </plugin>
       <plugin>
