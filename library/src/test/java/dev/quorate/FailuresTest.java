@@ -236,7 +236,7 @@ class FailuresTest {
             holds.add(store.lock("lock" + i));
             store.register("left open" + i, "");
         }
-        for (int i = 0; i < 90; i++) {
+        for (int i = 0; i < 120; i++) { // a release sends its own again after 200 ms
             var _ = member.delayNext("revoke");
         }
         subscriptions.forEach(Subscription::close);
