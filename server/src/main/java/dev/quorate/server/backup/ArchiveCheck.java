@@ -1,15 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.backup;
 
-import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.snapshot.ObjectStore.TransientException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
-import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.LogReader.Slice;
-import dev.quorate.schema.AuthCommand;
-import dev.quorate.schema.Command;
-import dev.quorate.schema.Commands;
 import dev.quorate.server.backup.ArchiveState.Chain;
 import dev.quorate.server.backup.ArchiveState.End;
 import dev.quorate.server.backup.BackupCatalog.Entry;
@@ -18,6 +13,7 @@ import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.LogSource;
 import dev.quorate.server.backup.segment.Segment;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.segment.Writes;
 import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
@@ -25,7 +21,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
@@ -36,15 +31,6 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
     private static final Logger LOG = Logs.of(ArchiveCheck.class);
     private static final long SEGMENT_BYTES_MAX = 4 << 20;
     private static final int SCANNED_ENTRIES_MAX = 1000;
-    private static final Set<Class<?>> BOOKKEEPING = Set.of(
-            Command.ClusterVersionSet.class,
-            Command.ClusterMemberAttrSet.class,
-            Command.DowngradeInfoSet.class,
-            Command.Alarm.class,
-            Command.Compaction.class,
-            Command.LeaseCheckpoint.class,
-            Command.Authenticate.class,
-            AuthCommand.Query.class);
 
     /**
      * Where the archive continues, and whether a restore can get there.
@@ -140,23 +126,11 @@ record ArchiveCheck(BackupCatalog catalog, BackedUpCluster cluster, LogSource so
                     last - index < SCANNED_ENTRIES_MAX ? read(index, index).orElse(null) : null;
             if (entry == null) {
                 return after > 0 || index == last || last - index >= SCANNED_ENTRIES_MAX;
-            } else if (isWrite(entry.entries().get(0))) {
+            } else if (Writes.isWrite(entry.entries().get(0))) {
                 return true;
             }
         }
         return false;
-    }
-
-    /** The other entries change nothing that a restore has to bring back. */
-    static boolean isWrite(dev.quorate.raft.spi.Entry entry) {
-        if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
-            return false;
-        }
-        try {
-            return !BOOKKEEPING.contains(Commands.decode(entry.data()).command().getClass());
-        } catch (MalformedProtoException e) {
-            return true;
-        }
     }
 
     /** Gives up entries that this member has deleted, or has received only as a snapshot. */

@@ -3,9 +3,11 @@ package dev.quorate.server.backup;
 
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.server.backup.BackupCatalog.Entry;
-import dev.quorate.server.backup.DatedStates.State;
+import dev.quorate.server.backup.segment.DatedStates;
+import dev.quorate.server.backup.segment.DatedStates.State;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.segment.TimeSearch;
 import dev.quorate.server.backup.state.BackupChoice;
 import dev.quorate.server.backup.state.BackupOrigin;
 import dev.quorate.server.backup.state.BackupOwner;
@@ -202,7 +204,8 @@ public final class BackupTimelines {
                 .mapToLong(SegmentName::last)
                 .max()
                 .orElse(0);
-        TimeSearch search = new TimeSearch(base, millis, later);
+        long writer = Objects.requireNonNull(base.origin()).writer().member();
+        TimeSearch search = new TimeSearch(base.mark(), base.link().term(), writer, millis, later);
         RestorePoint.atIndex(
                         catalog,
                         base,

@@ -16,6 +16,7 @@ import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.LogSource;
 import dev.quorate.server.backup.segment.Segment;
 import dev.quorate.server.backup.segment.SegmentName;
+import dev.quorate.server.backup.segment.Writes;
 import dev.quorate.server.backup.state.BackupContent;
 import dev.quorate.server.backup.state.BackupOrigin;
 import dev.quorate.server.timeline.Position;
@@ -149,7 +150,7 @@ final class LogArchiver {
         }
         long proposed = slice.entries().stream()
                 .filter(entry -> entry.index() == mark.index())
-                .mapToLong(TimeSearch::proposedMillis)
+                .mapToLong(Writes::proposedMillis)
                 .sum();
         return new LogMark(mark.index(), mark.revision(), proposed == 0 ? clock.wallMillis() : proposed + 1);
     }

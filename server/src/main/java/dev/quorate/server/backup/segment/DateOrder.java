@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.backup;
+package dev.quorate.server.backup.segment;
 
 /** Takes dates in the order of the log, and finds out whether they pass a time only once. Not thread-safe. */
 final class DateOrder {

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.backup;
+package dev.quorate.server.backup.segment;
 
 import dev.quorate.api.snapshot.SnapshotException;
-import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.timeline.TimelineId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apiguardian.api.API;
 
 /**
  * The states that the names and records of a location date, in the order of the log. It explains why a time cannot be
@@ -16,9 +16,10 @@ import java.util.function.Predicate;
  *
  * @param millis the requested time
  */
-record DatedStates(String location, List<State> states, long millis) {
+@API(status = API.Status.INTERNAL)
+public record DatedStates(String location, List<State> states, long millis) {
     /** @param restorable whether a full backup, and the log after it, lead to its revision */
-    record State(TimelineId timeline, LogMark mark, boolean backup, boolean restorable) {
+    public record State(TimelineId timeline, LogMark mark, boolean backup, boolean restorable) {
         private String offer(String flags) {
             return "the revision " + mark.revision() + " of " + Instant.ofEpochMilli(mark.millis())
                     + ", which \"quoratectl backup fetch\" restores with --timeline=" + timeline + flags;
@@ -33,14 +34,14 @@ record DatedStates(String location, List<State> states, long millis) {
         }
     }
 
-    boolean isContradictory() {
+    public boolean isContradictory() {
         DateOrder dates = new DateOrder(millis);
         states.forEach(state -> dates.add(state.mark.millis()));
         return dates.isBroken();
     }
 
     /** @param early the states before the first entry that is dated out of order */
-    SnapshotException contradiction(Predicate<State> early) {
+    public SnapshotException contradiction(Predicate<State> early) {
         DateOrder dates = new DateOrder(millis);
         List<State> orderly = states.stream()
                 .takeWhile(state -> {
@@ -60,7 +61,7 @@ record DatedStates(String location, List<State> states, long millis) {
     }
 
     /** Refuses a time between two states, or after the last one. */
-    SnapshotException unknown() {
+    public SnapshotException unknown() {
         State before = lastBefore();
         State after = firstAfter(before).orElse(null);
         String lacking = "it lacks the writes around that time, or their times. The last known state before it is ";

@@ -1,13 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.backup;
+package dev.quorate.server.backup.segment;
 
 import dev.quorate.raft.spi.Entry;
-import dev.quorate.raft.spi.EntryType;
-import dev.quorate.schema.Commands;
-import dev.quorate.server.backup.segment.LogMark;
-import dev.quorate.server.backup.segment.Segment;
-import java.util.Objects;
 import java.util.OptionalLong;
+import org.apiguardian.api.API;
 
 /**
  * Finds the place of a time in the entries after a full backup: before the first entry that was proposed later. Each
@@ -16,7 +12,8 @@ import java.util.OptionalLong;
  * <p>A write without a time of its own, such as one of etcd, lies between two marks. It counts from the later one only
  * if one leader has noted a mark each second. Otherwise, the times between those marks have no place.
  */
-final class TimeSearch {
+@API(status = API.Status.INTERNAL)
+public final class TimeSearch {
     private final long millis;
     private final long laterState;
     private final DateOrder dates;
@@ -33,29 +30,26 @@ final class TimeSearch {
     private boolean passed; // whether an entry is known to follow the time
 
     /**
+     * Begins at a full backup, with the term of its last entry and its writer.
+     *
      * @param laterState the index of the first backup or segment that is dated at or after the time; -1 if there is
      *     none
      */
-    TimeSearch(BackupCatalog.Entry base, long millis, long laterState) {
+    public TimeSearch(LogMark base, long term, long writer, long millis, long laterState) {
         this.millis = millis;
         this.laterState = laterState;
         position = base.index();
         index = position;
-        term = base.link().term();
-        writer = Objects.requireNonNull(base.origin()).writer().member();
+        this.term = term;
+        this.writer = writer;
         orderlyIndex = position;
         observed = laterState == position;
         dates = new DateOrder(millis);
-        dates.add(base.mark().millis());
-    }
-
-    /** Returns 0 for an entry without a time. */
-    static long proposedMillis(Entry entry) {
-        return entry.type() == EntryType.NORMAL ? Commands.proposedMillis(entry.data()) : 0;
+        dates.add(base.millis());
     }
 
     /** Reads the next segment, which may overlap the one before. */
-    void add(Segment segment) {
+    public void add(Segment segment) {
         steady &= !segment.sparse() && (writer == 0 || writer == segment.writer());
         for (LogMark mark : segment.marks()) {
             if (mark.index() > position) {
@@ -70,7 +64,7 @@ final class TimeSearch {
         for (Entry entry : segment.entries(position, last)) {
             position = entry.index();
             steady &= entry.term() == term;
-            long proposed = proposedMillis(entry);
+            long proposed = Writes.proposedMillis(entry);
             if (proposed != 0) {
                 dates.add(proposed);
                 leftOrder |= !dates.isBefore();
@@ -78,7 +72,7 @@ final class TimeSearch {
                 passed |= proposed > millis;
                 tied |= proposed == millis;
                 index = passed || tied || undated ? index : position;
-            } else if (!passed && ArchiveCheck.isWrite(entry)) {
+            } else if (!passed && Writes.isWrite(entry)) {
                 passed = observed || tied;
                 undated = !passed;
             }
@@ -103,20 +97,20 @@ final class TimeSearch {
     }
 
     /** Returns whether no later entry can change the result, unless the dates fall back. */
-    boolean hasPassed() {
+    public boolean hasPassed() {
         return passed;
     }
 
-    long orderlyIndex() {
+    public long orderlyIndex() {
         return orderlyIndex;
     }
 
-    boolean isContradictory() {
+    public boolean isContradictory() {
         return dates.isBroken();
     }
 
     /** Returns the last entry of the state at the time; empty if the entries so far do not tell. */
-    OptionalLong index() {
+    public OptionalLong index() {
         return (passed || tied || observed) && !undated ? OptionalLong.of(index) : OptionalLong.empty();
     }
 }
