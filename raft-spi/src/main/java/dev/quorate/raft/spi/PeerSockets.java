@@ -19,6 +19,7 @@ public record PeerSockets(boolean reusePort, long readTimeoutNanos, long writeTi
             new PeerSockets(false, TimeUnit.SECONDS.toNanos(5), TimeUnit.SECONDS.toNanos(5), "");
 
     /** Returns a fixed timeout, or the longer of the configured ones if it would undercut that. */
+    @API(status = API.Status.INTERNAL)
     public long atLeast(long fixedNanos) {
         return Math.max(fixedNanos, Math.max(readTimeoutNanos, writeTimeoutNanos));
     }
