@@ -69,7 +69,8 @@ class GatewayIT {
     private record Server(ServerProcess process, Map<String, String> values) implements AutoCloseable {
         static Server start(Path program, String name) throws IOException, InterruptedException {
             Path folder = Files.createDirectories(work.resolve(name));
-            return new Server(ServerProcess.start(program, folder, List.of("--bcrypt-cost=4")), new HashMap<>());
+            return new Server(
+                    ServerProcess.start(program, folder, List.of("--bcrypt-cost=4", "--cors=*")), new HashMap<>());
         }
 
         /** Returns status, headers and body of a response, without the values that differ between clusters. */
