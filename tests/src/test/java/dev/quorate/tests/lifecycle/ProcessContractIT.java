@@ -317,8 +317,13 @@ class ProcessContractIT {
                     .singleElement()
                     .asString()
                     .matches("[0-9-]{10}T[0-9:]{8}\\.[0-9]{6}Z\tinfo\tMain\tready to serve client requests");
+            // Each output has its own lock, so the lines of two threads may swap.
             Conditions.await(
-                    "the same lines in the file", () -> Files.readAllLines(file).equals(server.log()));
+                    "the same lines in the file",
+                    () -> Files.readAllLines(file).stream()
+                            .sorted()
+                            .toList()
+                            .equals(server.log().stream().sorted().toList()));
         }
         Program quiet = Program.run(
                 List.of(OURS, "--log-level=error", "--data-dir=" + work.resolve("other"), "--storage=nonsense"));
