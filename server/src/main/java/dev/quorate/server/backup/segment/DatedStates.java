@@ -18,7 +18,11 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public record DatedStates(String location, List<State> states, long millis) {
-    /** @param restorable whether a full backup, and the log after it, lead to its revision */
+    /**
+     * The state of a full backup, or that in the name of a segment.
+     *
+     * @param restorable whether a full backup, and the log after it, lead to its revision
+     */
     public record State(TimelineId timeline, LogMark mark, boolean backup, boolean restorable) {
         private String offer(String flags) {
             return "the revision " + mark.revision() + " of " + Instant.ofEpochMilli(mark.millis())
@@ -40,7 +44,11 @@ public record DatedStates(String location, List<State> states, long millis) {
         return dates.isBroken();
     }
 
-    /** @param early the states before the first entry that is dated out of order */
+    /**
+     * Refuses a time that the dates pass more than once.
+     *
+     * @param early the states before the first entry that is dated out of order
+     */
     public SnapshotException contradiction(Predicate<State> early) {
         DateOrder dates = new DateOrder(millis);
         List<State> orderly = states.stream()
