@@ -65,17 +65,19 @@ class ArchiveGapIT extends AutopilotInstances {
         });
     }
 
-    /** A restore to a time in a filled gap would return the state of the backup before it. */
     @Test
-    void aNewLeaderReportsTheEarlierGapsWhoseTimesItLacks() throws Exception {
+    void aNewLeaderFillsTheEarlierGapsFromItsWal() throws Exception {
         saveTwoBackupsWithoutArchive();
         saveTwoBackupsWithoutArchive(); // the restart has added entries
         Span first = spans().get(0);
 
         EmbeddedMember peer = startAll(PEERS).values().iterator().next();
 
-        awaitWarningForEachGap(() -> peer.client().put("key", "value"));
-        assertThat(spans().get(0)).isEqualTo(first);
+        long revision = SecuredCluster.confirm(() -> peer.client().put("key", "value"));
+        Conditions.await(
+                "one span up to the write", () -> spans().getFirst().last().revision() >= revision);
+        assertThat(spans()).singleElement().extracting(Span::first).isEqualTo(first.first());
+        assertThat(hasLogged("cannot be restored")).isFalse();
     }
 
     private void awaitWarningForEachGap(Conditions.Attempt<Object> write) throws IOException {
