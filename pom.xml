@@ -30,7 +30,6 @@
     <module>storage-h2</module>
     <module>storage-rocksdb</module>
     <module>storage-bbolt</module>
-    <module>addons/snapshot-bbolt</module>
     <module>support/security</module>
     <module>addons/backup-s3</module>
     <module>server</module>
@@ -168,7 +167,6 @@
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-h2</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-rocksdb</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-bbolt</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-snapshot-bbolt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-member</artifactId><version>${project.version}</version></dependency>
@@ -466,7 +464,6 @@
                 <dependency>org.bouncycastle:bcpkix-jdk18on</dependency> <!-- for the test jar of quorate-security -->
                 <dependency>org.junit.jupiter:junit-jupiter</dependency>
                 <dependency>io.netty:netty-tcnative-boringssl-static</dependency> <!-- a native library -->
-                <dependency>dev.quorate:quorate-snapshot-bbolt</dependency> <!-- for the programs of old releases that dist runs -->
               </ignoredUnusedDeclaredDependencies>
               <ignoredUsedUndeclaredDependencies>
                 <dependency>org.junit.jupiter:junit-jupiter-api</dependency>

@@ -26,7 +26,6 @@
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-h2</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-rocksdb</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-bbolt</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-snapshot-bbolt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-member</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-log-shared</artifactId><version>${project.version}</version></dependency>

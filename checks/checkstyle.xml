@@ -11,11 +11,6 @@
     <property name="checks" value="Javadoc"/>
     <property name="files" value="[\\/]src[\\/]test[\\/]"/>
   </module>
-  <!-- Deprecated, and repeats the settings that server.config describes. -->
-  <module name="SuppressionSingleFilter">
-    <property name="checks" value="MissingJavadoc"/>
-    <property name="files" value="[\\/]boot[\\/]MemberConfig\.java"/>
-  </module>
 
   <module name="RegexpMultiline">
     <property name="format" value="String\.valueOf\([\w\s.()]*?getMessage\(\)\)"/>
@@ -44,10 +39,10 @@
       <property name="checkFormat" value="RecordComponentNumber"/>
       <property name="influenceFormat" value="1"/>
     </module>
-    <!-- A deprecated constructor keeps the parameters with which it was released, and an override those of its declaration. -->
+    <!-- An override has the parameters of its declaration. -->
     <module name="ParameterNumber">
       <property name="max" value="7"/>
-      <property name="ignoreAnnotatedBy" value="Deprecated, Override"/>
+      <property name="ignoreAnnotatedBy" value="Override"/>
       <property name="tokens" value="METHOD_DEF, CTOR_DEF"/>
     </module>
 

@@ -124,9 +124,8 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <!-- Off: EnumOrdinal, since the ordinals of the enums of the API are etcd's numbers; FutureReturnValueIgnored, since a chain of
                  callbacks that sends a response ends in an unused future; StringSplitter, since a trailing comma in a flag is ignored;
-                 StringConcatToTextBlock, since short texts of two lines read well as they are;
-                 InlineMeSuggester, since its annotation would add a dependency to each module with a deprecated method. -->
-            <arg>-Xplugin:ErrorProne ${errorprone.unused} -Xep:InlineMeSuggester:OFF -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                 StringConcatToTextBlock, since short texts of two lines read well as they are. -->
+            <arg>-Xplugin:ErrorProne ${errorprone.unused} -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>

@@ -9,7 +9,6 @@ module dev.quorate.api {
     exports dev.quorate.api.bytes;
     exports dev.quorate.api.discovery;
     exports dev.quorate.api.error;
-    exports dev.quorate.api.face;
     exports dev.quorate.api.inbound;
     exports dev.quorate.api.model;
     exports dev.quorate.api.platform;

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /** A member that runs inside an application. */
-@SuppressWarnings("deprecation") // Face, which earlier adapters implement
 module dev.quorate.server {
     requires transitive dev.quorate.api;
     requires dev.quorate.files;
@@ -16,7 +15,9 @@ module dev.quorate.server {
 
     exports dev.quorate.server.boot;
     exports dev.quorate.server.embed;
-    exports dev.quorate.server.offline;
+    exports dev.quorate.server.offline to
+            dev.quorate.ctl,
+            dev.quorate.migrate;
     exports dev.quorate.server.backup to
             dev.quorate.ctl;
     exports dev.quorate.server.backup.segment to
@@ -29,7 +30,6 @@ module dev.quorate.server {
             dev.quorate.migrate;
 
     uses dev.quorate.api.discovery.ClusterDiscovery;
-    uses dev.quorate.api.face.Face;
     uses dev.quorate.api.platform.Metrics;
     uses dev.quorate.api.security.CredentialProvider;
     uses dev.quorate.api.security.TlsProvider;

@@ -59,9 +59,7 @@ public interface Hold extends AutoCloseable {
      * @return this hold
      * @throws IllegalArgumentException if the time is not positive; the hold is then given up
      */
-    default Hold expireAfter(Duration time) {
-        throw new UnsupportedOperationException("this implementation of a hold lacks the method expireAfter");
-    }
+    Hold expireAfter(Duration time);
 
     /**
      * Gives up the hold, and waits until its key is deleted, at most for the time limit. If the store does not answer,

@@ -135,9 +135,7 @@ public interface Quorate extends AutoCloseable {
     }
 
     /** Like {@link #put(String, String, Duration)}, for bytes. */
-    default long put(Bytes key, Bytes value, Duration ttl) {
-        throw lacks("put with a TTL");
-    }
+    long put(Bytes key, Bytes value, Duration ttl);
 
     /** Deletes a key, and returns whether it existed. */
     default boolean delete(String key) {
@@ -188,9 +186,7 @@ public interface Quorate extends AutoCloseable {
     }
 
     /** Like {@link #compareAndSet(String, String, String, Duration)}, for bytes. */
-    default boolean compareAndSet(Bytes key, @Nullable Bytes expected, Bytes next, Duration ttl) {
-        throw lacks("compareAndSet with a TTL");
-    }
+    boolean compareAndSet(Bytes key, @Nullable Bytes expected, Bytes next, Duration ttl);
 
     /**
      * Replaces a value with one that is computed from it, atomically. If another write comes between, the function is
@@ -231,9 +227,7 @@ public interface Quorate extends AutoCloseable {
     }
 
     /** Like {@link #updateKeepingTtl(String, Duration, Function)}, for bytes. */
-    default Entry updateKeepingTtl(Bytes key, Duration ttlIfNew, Function<Optional<Entry>, Bytes> change) {
-        throw lacks("updateKeepingTtl");
-    }
+    Entry updateKeepingTtl(Bytes key, Duration ttlIfNew, Function<Optional<Entry>, Bytes> change);
 
     /**
      * Like {@link #update(String, Function)}, but retries after a lost response, and is safe to call again. While the
@@ -260,9 +254,7 @@ public interface Quorate extends AutoCloseable {
     }
 
     /** Like {@link #update(String, String, Duration, Function)}, for bytes. */
-    default Entry update(Bytes key, Bytes receipt, Duration receiptTtl, Function<Optional<Entry>, Bytes> change) {
-        throw lacks("update with a receipt");
-    }
+    Entry update(Bytes key, Bytes receipt, Duration receiptTtl, Function<Optional<Entry>, Bytes> change);
 
     /** Returns an empty transaction. */
     Txn txn();
@@ -427,9 +419,7 @@ public interface Quorate extends AutoCloseable {
     }
 
     /** Like {@link #leader(String)}, for bytes. */
-    default Optional<Entry> leader(Bytes name) {
-        throw lacks("leader");
-    }
+    Optional<Entry> leader(Bytes name);
 
     /**
      * Follows the {@linkplain #leader(String) leader} of an election through any outage, compaction or restore.
@@ -442,9 +432,7 @@ public interface Quorate extends AutoCloseable {
     }
 
     /** Like {@link #followLeader(String, Consumer)}, for bytes. */
-    default Subscription followLeader(Bytes name, Consumer<Optional<Entry>> listener) {
-        throw lacks("followLeader");
-    }
+    Subscription followLeader(Bytes name, Consumer<Optional<Entry>> listener);
 
     /**
      * Stores a key that exists while this client lives, and returns when it is written. Closing the result deletes the
@@ -475,9 +463,7 @@ public interface Quorate extends AutoCloseable {
     }
 
     /** Like {@link #registration(String, String)}, for bytes. */
-    default Registration registration(Bytes key, Bytes value) {
-        throw lacks("registration");
-    }
+    Registration registration(Bytes key, Bytes value);
 
     /**
      * Returns the part of this store whose keys start with a prefix. The prefix is added to all keys and names, and
@@ -518,10 +504,4 @@ public interface Quorate extends AutoCloseable {
      */
     @Override
     void close();
-
-    /** Returns the failure of a method that is newer than an implementation. */
-    private static UnsupportedOperationException lacks(String method) {
-        return new UnsupportedOperationException(
-                "this implementation of the store lacks the method " + method + "; implement or forward it");
-    }
 }

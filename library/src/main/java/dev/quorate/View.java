@@ -36,9 +36,7 @@ public interface View extends Subscription {
      *
      * @return the epoch if the implementation does not know
      */
-    default Instant lastContact() {
-        return Instant.EPOCH;
-    }
+    Instant lastContact();
 
     /**
      * Waits until the view has reached a revision, even one that has changed nothing under its prefix. So

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The program reads each node as a JSON object and writes each key as {@code mvccpb.KeyValue}, preceded by its
  * length in eight bytes, little-endian. Source: etcd v3.4.45, {@code etcdctl/ctlv3/command/migrate_command.go}.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class ProgramTransformer implements Transformer {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 

@@ -12,7 +12,6 @@ import dev.quorate.api.signatures.Signatures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,7 +57,7 @@ class ModuleRulesTest {
                         .isPresent());
     }
 
-    /** {@code -Dapi.record=true} adds new signatures to the list; nothing removes one. */
+    /** {@code -Dapi.record=true} rewrites the list. */
     @Test
     void keepsAndListsEveryOfferedSignature() throws IOException {
         Map<String, Set<String>> current = new TreeMap<>();
@@ -69,23 +68,18 @@ class ModuleRulesTest {
                     assertThat(isOffered(type)).as("the mark of %s", type).isTrue();
                     current.put(Signatures.name(type), Signatures.of(type));
                 });
-        List<String> released = Files.readAllLines(RELEASED).stream()
-                .filter(line -> !line.startsWith("#"))
+        List<String> lines = Stream.concat(
+                        Files.readAllLines(RELEASED).stream().limit(1),
+                        current.entrySet().stream()
+                                .flatMap(type -> type.getValue().stream().map(fact -> type.getKey() + " " + fact)))
                 .toList();
-        List<String> added = current.entrySet().stream()
-                .flatMap(type -> type.getValue().stream().map(fact -> type.getKey() + " " + fact))
-                .filter(line -> !released.contains(line))
-                .toList();
-
-        assertThat(released.stream().map(line -> line.split(" ", 2)))
-                .allMatch(line -> Signatures.holds(line[1], current.getOrDefault(line[0], Set.of())));
         if (Boolean.getBoolean("api.record")) {
-            Files.write(RELEASED, added, StandardOpenOption.APPEND);
-        } else {
-            assertThat(added)
-                    .as("new signatures, which all later versions must keep: pass -Dapi.record=true")
-                    .isEmpty();
+            Files.write(RELEASED, lines);
         }
+        assertThat(lines)
+                .as(
+                        "restore what the user docs show, or give the changelog an upgrade step; then pass -Dapi.record=true")
+                .containsExactlyInAnyOrderElementsOf(Files.readAllLines(RELEASED));
     }
 
     @Test

@@ -14,7 +14,7 @@ import org.apiguardian.api.API;
  *
  * <p>Immutable.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class ProtoShape {
     private static final byte NUMBER = 1 << ProtoReader.WIRE_VARINT;
     private static final byte BYTES = 1 << ProtoReader.WIRE_BYTES;

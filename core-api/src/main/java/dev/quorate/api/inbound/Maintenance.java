@@ -2,8 +2,6 @@
 package dev.quorate.api.inbound;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.error.EtcdException;
-import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmResponse;
 import dev.quorate.api.model.CompactionResponse;
@@ -85,10 +83,7 @@ public interface Maintenance {
      * @return the response, with the new revision. Fails with {@code FAILED_PRECONDITION} on Raft, and by default with
      *     {@code UNIMPLEMENTED}
      */
-    default CompletableFuture<CompactionResponse> discardHistory() {
-        return CompletableFuture.failedFuture(
-                new EtcdException(StatusCode.UNIMPLEMENTED, "this store cannot discard its history"));
-    }
+    CompletableFuture<CompactionResponse> discardHistory();
 
     /**
      * Returns the prefix quotas of this member; by default, none. Needs the role {@code root}, but no quorum.

@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
  * Services of a proxy, which passes requests on to the members of a cluster. Its {@link #health} is that of the
  * cluster. HTTP endpoints serve the pages of a proxy for these services. Thread-safe.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public interface ProxyServices extends Services {
     /**
      * Checks that the proxy itself serves reads and watches.

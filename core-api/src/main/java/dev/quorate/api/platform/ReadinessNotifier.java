@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
  * Notifies systemd that the process is ready, over the Unix datagram socket in {@code NOTIFY_SOCKET}. Found by
  * {@link java.util.ServiceLoader}, because the JDK does not support such sockets.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public interface ReadinessNotifier {
     /**
      * Sends {@code READY=1}.

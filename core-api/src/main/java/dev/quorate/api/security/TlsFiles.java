@@ -14,51 +14,17 @@ import org.apiguardian.api.API;
  * @param trustedCaFile trusted certificate authorities in PEM; if empty, those of the platform
  * @param crlFile revoked certificates in DER; if empty, none is revoked. Without a readable file, no client certificate
  *     is accepted
- * @param clientCertAuth whether clients must present a certificate. Only {@link TlsSettings#of} reads it
- * @param selfSigned whether {@link TlsProvider#selfSigned} has made the certificate. Only {@link TlsSettings#of} reads
- *     it
  */
 @API(status = API.Status.STABLE)
-// More than seven components: the last two were released before TlsSettings
 public record TlsFiles(
         String certFile,
         String keyFile,
         String clientCertFile,
         String clientKeyFile,
         String trustedCaFile,
-        String crlFile,
-        boolean clientCertAuth,
-        boolean selfSigned) {
+        String crlFile) {
     /** No TLS. */
     public static final TlsFiles NONE = new TlsFiles("", "", "", "", "", "");
-
-    /** Names the files. {@link TlsSettings} has the rules for their use. */
-    public TlsFiles(
-            String certFile,
-            String keyFile,
-            String clientCertFile,
-            String clientKeyFile,
-            String trustedCaFile,
-            String crlFile) {
-        this(certFile, keyFile, clientCertFile, clientKeyFile, trustedCaFile, crlFile, false, false);
-    }
-
-    /**
-     * Names the files, together with two rules.
-     *
-     * @deprecated pass the rules to {@link TlsSettings}
-     */
-    @Deprecated
-    public TlsFiles(
-            String certFile,
-            String keyFile,
-            String clientCertFile,
-            String clientKeyFile,
-            String trustedCaFile,
-            boolean clientCertAuth,
-            boolean selfSigned) {
-        this(certFile, keyFile, clientCertFile, clientKeyFile, trustedCaFile, "", clientCertAuth, selfSigned);
-    }
 
     /**
      * Returns whether neither certificate nor key is configured.

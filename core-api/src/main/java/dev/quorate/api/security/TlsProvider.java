@@ -27,36 +27,7 @@ public interface TlsProvider {
      * @throws IOException if a file is missing or malformed, if key and certificate do not match, or if settings
      *     exclude each other. The message is meant for operators and has the text of etcd
      */
-    default Tls load(TlsSettings settings) throws IOException {
-        TlsFiles files = settings.files();
-        CertificateRules rules = settings.rules();
-        if (!files.crlFile().isEmpty()
-                || !settings.protocols().equals(TlsProtocols.DEFAULTS)
-                || !rules.equals(new CertificateRules(rules.clientsRequired(), List.of(), List.of(), false))) {
-            throw new IOException(
-                    getClass().getName() + " cannot apply revocation lists, allowed names, versions or cipher suites");
-        }
-        return load(new TlsFiles(
-                files.certFile(),
-                files.keyFile(),
-                files.clientCertFile(),
-                files.clientKeyFile(),
-                files.trustedCaFile(),
-                "",
-                rules.clientsRequired(),
-                settings.selfSigned()));
-    }
-
-    /**
-     * Loads certificates and keys with the default settings. An implementation overrides this method or
-     * {@link #load(TlsSettings)}.
-     *
-     * @deprecated use {@link #load(TlsSettings)}
-     */
-    @Deprecated
-    default Tls load(TlsFiles files) throws IOException {
-        return load(TlsSettings.of(files));
-    }
+    Tls load(TlsSettings settings) throws IOException;
 
     /**
      * Loads the credentials of a client. Unlike a server, a client need not have a certificate.

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.api.security;
 
-import java.util.List;
 import org.apiguardian.api.API;
 
 /**
@@ -19,13 +18,9 @@ public record TlsSettings(TlsFiles files, CertificateRules rules, TlsProtocols p
     public static final TlsSettings NONE =
             new TlsSettings(TlsFiles.NONE, CertificateRules.NONE, TlsProtocols.DEFAULTS, false);
 
-    /** Returns the default settings for some files, with the two rules that the files can state. */
+    /** Returns the default settings for some files. */
     public static TlsSettings of(TlsFiles files) {
-        return new TlsSettings(
-                files,
-                new CertificateRules(files.clientCertAuth(), List.of(), List.of(), false),
-                TlsProtocols.DEFAULTS,
-                files.selfSigned());
+        return new TlsSettings(files, CertificateRules.NONE, TlsProtocols.DEFAULTS, false);
     }
 
     /**

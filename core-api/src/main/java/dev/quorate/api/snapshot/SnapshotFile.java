@@ -25,29 +25,7 @@ public interface SnapshotFile extends AutoCloseable {
      * @throws IllegalStateException if the file has no hash
      * @throws SnapshotException if the hash is wrong, with the message of etcd, or if the file cannot be read
      */
-    default void verifyHash() {
-        if (!hashMatches()) {
-            throw new SnapshotException("the hash of the snapshot does not match its content", null);
-        }
-    }
-
-    /**
-     * Returns whether the trailing hash is right. An implementation overrides this method or {@link #verifyHash}.
-     *
-     * @deprecated use {@link #verifyHash}, whose exception names both hashes
-     */
-    @Deprecated
-    default boolean hashMatches() {
-        try {
-            verifyHash();
-            return true;
-        } catch (SnapshotException e) {
-            if (e.getCause() != null) {
-                throw e; // the file cannot be read
-            }
-            return false;
-        }
-    }
+    void verifyHash();
 
     /**
      * Lists the buckets.

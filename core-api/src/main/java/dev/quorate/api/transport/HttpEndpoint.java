@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * Serves HTTP requests other than gRPC on the shared client port. Found by {@link java.util.ServiceLoader} by the
  * transport that owns the port, which relays connections to it inside the JVM.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public interface HttpEndpoint {
     /** Suffix of the local address for HTTP/2 connections. The address without it accepts HTTP/1.x. */
     String HTTP2_SUFFIX = "-http2";

@@ -24,8 +24,7 @@ final class BackupCommands {
         Flag[] state = {
             Flag.string("time", "", "time to restore, such as \"2026-05-01 14:05\" (local) or 2026-05-01T12:05:00Z"),
             Flag.number("rev", 0, "revision to restore"),
-            Flag.string("timeline", "", "timeline to restore, as \"backup list\" prints it"),
-            Flag.string("history", "", "deprecated name of --timeline")
+            Flag.string("timeline", "", "timeline to restore, as \"backup list\" prints it")
         };
         return new Command("backup <subcommand>", "Lists, verifies and fetches scheduled backups")
                 .description("""

@@ -53,13 +53,10 @@ final class BackupRestore {
             throw ExitException.badArguments("choose either --time or --rev");
         } else if (arguments.isSet("rev") && arguments.number("rev") < 1) {
             throw ExitException.badArguments("--rev must be at least 1; omit it for the latest state");
-        } else if (arguments.isSet("timeline") && arguments.isSet("history")) {
-            throw ExitException.badArguments("--history is an older name of --timeline; pass only one of them");
         }
-        String flag = arguments.isSet("history") ? "history" : "timeline";
-        timeline = TimelineId.parse(arguments.text(flag));
-        if (timeline == null && arguments.isSet(flag)) {
-            throw ExitException.badArguments("--" + flag + " must be a hexadecimal ID that \"backup list\" prints");
+        timeline = TimelineId.parse(arguments.text("timeline"));
+        if (timeline == null && arguments.isSet("timeline")) {
+            throw ExitException.badArguments("--timeline must be a hexadecimal ID that \"backup list\" prints");
         }
         Instant now = Instant.ofEpochMilli(console.timer().wallMillis());
         time = arguments.isSet("time") ? TypedTime.parse(arguments.text("time"), ZoneId.systemDefault(), now) : null;

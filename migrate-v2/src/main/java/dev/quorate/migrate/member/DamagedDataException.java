@@ -4,7 +4,7 @@ package dev.quorate.migrate.member;
 import org.apiguardian.api.API;
 
 /** Thrown when the data of an etcd member cannot be read completely. Nothing was modified. */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class DamagedDataException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

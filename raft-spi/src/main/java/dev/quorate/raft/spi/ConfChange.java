@@ -16,7 +16,7 @@ import org.apiguardian.api.API;
  * @param nodeId member id, unsigned
  * @param context description of the member by the server; opaque to Raft
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public record ConfChange(long id, Type type, long nodeId, Bytes context) {
     /** Type of a change. {@link #ordinal()} is the number in {@code raftpb.ConfChangeType}. */
     public enum Type {

@@ -8,5 +8,5 @@ import org.apiguardian.api.API;
  *
  * @param nodeId member id, unsigned; 0 if the step was rejected and has no effect
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public record ConfChangeSingle(ConfChange.Type type, long nodeId) {}

@@ -19,7 +19,7 @@ import org.apiguardian.api.API;
  * @param changes steps in order
  * @param context description of the change by the server; opaque to Raft
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public record ConfChangeV2(Transition transition, List<ConfChangeSingle> changes, Bytes context) {
     /** Use of a joint configuration. {@link #ordinal()} is the number in {@code raftpb.ConfChangeTransition}. */
     public enum Transition {

@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * <p>Implemented by raft-impl, called by the server. Committed entries are passed to the {@link StateMachine} with
  * which the log was opened. All methods are thread-safe and do not block.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public interface Consensus extends AutoCloseable {
     /** Notified when a proposal was dropped and will never be committed. Called on any thread; must not block. */
     @FunctionalInterface

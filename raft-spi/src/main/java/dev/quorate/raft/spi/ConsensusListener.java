@@ -8,7 +8,7 @@ import org.apiguardian.api.API;
  *
  * <p>All methods may be called on any thread and must return at once.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public interface ConsensusListener {
     /** Called when leader or term have changed. One call at a time, in order. */
     void leaderChanged(ConsensusStatus status);

@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * @param commitIndex last entry known to be committed
  * @param appliedIndex last entry that the state machine has applied
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public record ConsensusStatus(
         long memberId, long leaderId, long term, long lastIndex, long commitIndex, long appliedIndex) {
     /** Returns whether this member is the leader. */

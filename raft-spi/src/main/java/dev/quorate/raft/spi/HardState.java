@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
  * @param vote member that it voted for in this term, 0 for none
  * @param commit last entry known to be committed; may be lower than the actual commit index
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public record HardState(long term, long vote, long commit) {
     /** State of a new member. */
     public static final HardState EMPTY = new HardState(0, 0, 0);
@@ -41,15 +41,5 @@ public record HardState(long term, long vote, long commit) {
     @Override
     public int hashCode() {
         return Long.hashCode(term) + 31 * (Long.hashCode(vote) + 31 * Long.hashCode(commit));
-    }
-
-    /**
-     * Returns the hard state that a log must write before an entry.
-     *
-     * @deprecated use {@link #commitBefore}
-     */
-    @Deprecated
-    public HardState ahead(Entry entry, HardState written) {
-        return commitBefore(entry, written);
     }
 }

@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * for a disk. The log does not know which entries are committed, so the caller names the last one. An entry that was
  * replaced by a later append or by a received snapshot is never returned.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public interface LogReader {
     /**
      * Consecutive entries.

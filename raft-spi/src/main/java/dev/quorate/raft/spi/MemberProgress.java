@@ -11,6 +11,6 @@ import org.apiguardian.api.API;
  * @param state {@code StateProbe}, {@code StateReplicate} or {@code StateSnapshot}
  * @param active whether the leader has received a message from it within an election timeout
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public record MemberProgress(
         long memberId, boolean learner, long matchIndex, long nextIndex, String state, boolean active) {}

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link Message#responses()} is not encoded, because only local messages have responses. Fields with default values
  * are omitted, except for type, term and index of entries, which etcd always writes.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class MessageBytes {
     private static final MessageType[] TYPES = MessageType.values();
     private static final EntryType[] ENTRY_TYPES = EntryType.values();

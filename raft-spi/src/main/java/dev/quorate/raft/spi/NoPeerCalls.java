@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
 /**
  * Peer calls of a single-member cluster. Every call fails with {@link Reason#UNREACHABLE}; handlers are never called.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class NoPeerCalls implements PeerCalls {
     /** Creates an instance. */
     public NoPeerCalls() {}

@@ -5,7 +5,7 @@ import java.util.List;
 import org.apiguardian.api.API;
 
 /** Peer transport of a single-member cluster. Drops all messages. */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class NoPeers implements PeerTransport {
     /** Creates an instance. */
     public NoPeers() {}

@@ -50,29 +50,6 @@ public record PeerSettings(
         this(identity, listenUrls, tls, dialTimeoutNanos, requestBytesMax, PeerSockets.DEFAULTS);
     }
 
-    /**
-     * Creates settings with the default options for connections.
-     *
-     * @deprecated pass a {@link PeerIdentity}
-     */
-    @Deprecated
-    public PeerSettings(
-            long memberId,
-            long clusterId,
-            List<String> listenUrls,
-            List<String> advertisedUrls,
-            String version,
-            String minClusterVersion,
-            @Nullable PeerTls tls,
-            long dialTimeoutNanos) {
-        this(
-                new PeerIdentity(memberId, clusterId, advertisedUrls, version, minClusterVersion),
-                listenUrls,
-                tls,
-                dialTimeoutNanos,
-                (int) OTHER_MEMBERS_REQUEST_BYTES_MAX);
-    }
-
     /** Copies the list. */
     public PeerSettings {
         listenUrls = List.copyOf(listenUrls);
@@ -89,55 +66,5 @@ public record PeerSettings(
      */
     public long messageBytesMax() {
         return Math.max(requestBytesMax, OTHER_MEMBERS_REQUEST_BYTES_MAX) + RESERVE_BYTES;
-    }
-
-    /**
-     * Returns a component of the identity.
-     *
-     * @deprecated use {@link PeerIdentity#memberId}
-     */
-    @Deprecated
-    public long memberId() {
-        return identity.memberId();
-    }
-
-    /**
-     * Returns a component of the identity.
-     *
-     * @deprecated use {@link PeerIdentity#clusterId}
-     */
-    @Deprecated
-    public long clusterId() {
-        return identity.clusterId();
-    }
-
-    /**
-     * Returns a component of the identity.
-     *
-     * @deprecated use {@link PeerIdentity#advertisedUrls}
-     */
-    @Deprecated
-    public List<String> advertisedUrls() {
-        return identity.advertisedUrls();
-    }
-
-    /**
-     * Returns a component of the identity.
-     *
-     * @deprecated use {@link PeerIdentity#version}
-     */
-    @Deprecated
-    public String version() {
-        return identity.version();
-    }
-
-    /**
-     * Returns a component of the identity.
-     *
-     * @deprecated use {@link PeerIdentity#minClusterVersion}
-     */
-    @Deprecated
-    public String minClusterVersion() {
-        return identity.minClusterVersion();
     }
 }

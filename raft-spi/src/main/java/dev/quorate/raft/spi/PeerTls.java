@@ -36,19 +36,4 @@ public record PeerTls(
         versions = List.copyOf(versions);
         cipherSuites = List.copyOf(cipherSuites);
     }
-
-    /**
-     * Creates a configuration with fixed contexts, and with the defaults of the client context.
-     *
-     * @deprecated connections that share a context can resume sessions; pass suppliers
-     */
-    @Deprecated
-    public PeerTls(SSLContext server, SSLContext client, boolean clientAuth) {
-        this(
-                () -> server,
-                () -> client,
-                clientAuth,
-                List.of(client.getDefaultSSLParameters().getProtocols()),
-                List.of(client.getDefaultSSLParameters().getCipherSuites()));
-    }
 }

@@ -59,19 +59,6 @@ public interface PeerTransportProvider {
      * @param timeoutNanos time limit for the response
      * @return the response; fails with a {@link PeerCallException}
      */
-    default CompletionStage<Answer> ask(
-            String url, String name, Bytes request, @Nullable PeerTls tls, PeerSockets sockets, long timeoutNanos) {
-        return ask(url, name, request, tls, timeoutNanos);
-    }
-
-    /**
-     * Calls a member with the default options of a connection. An implementation overrides one of the two forms.
-     *
-     * @deprecated use {@link #ask(String, String, Bytes, PeerTls, PeerSockets, long)}
-     */
-    @Deprecated
-    default CompletionStage<Answer> ask(
-            String url, String name, Bytes request, @Nullable PeerTls tls, long timeoutNanos) {
-        return ask(url, name, request, tls, PeerSockets.DEFAULTS, timeoutNanos);
-    }
+    CompletionStage<Answer> ask(
+            String url, String name, Bytes request, @Nullable PeerTls tls, PeerSockets sockets, long timeoutNanos);
 }

@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * @param host host name or IP address without brackets; path of a Unix domain socket
  * @param port 1 to 65535, or 0 to listen on a free port; -1 for a Unix domain socket
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public record PeerUrl(boolean tls, String host, int port) {
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;

@@ -24,7 +24,7 @@ import org.apiguardian.api.API;
  * log.append(List.of(), new HardState(3, 0, 90)); // the next entry has index 91
  * }</pre>
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public interface RaftLog extends AutoCloseable {
     /**
      * Appends entries and the hard state.

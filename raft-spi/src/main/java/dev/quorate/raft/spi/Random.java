@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
  * <p>Implemented by the server, and with a fixed seed by tests. Called by the Raft mailbox, by one thread at a time.
  * Must not block.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 @FunctionalInterface
 public interface Random {
     /**

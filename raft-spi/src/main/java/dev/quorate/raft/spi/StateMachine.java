@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * order, once per entry while the process runs. The first entry is the one after {@link #appliedIndex}, or after the
  * snapshot that was installed.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public interface StateMachine {
     /**
      * Applies committed entries. Their effect is visible to reads when the method returns.
@@ -104,20 +104,4 @@ public interface StateMachine {
      * apply thread.
      */
     void flush();
-
-    /**
-     * Does nothing.
-     *
-     * @deprecated Raft calls {@link ConsensusListener#leaderChanged} instead
-     */
-    @Deprecated
-    default void leaderChanged(ConsensusStatus status) {}
-
-    /**
-     * Does nothing.
-     *
-     * @deprecated Raft calls {@link ConsensusListener#removed} instead
-     */
-    @Deprecated
-    default void removed() {}
 }

@@ -9,5 +9,5 @@ import org.apiguardian.api.API;
  * @param snapshot last included entry
  * @param state the content; closed by the receiver of this value
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public record StateSnapshot(Snapshot snapshot, PeerTransport.SnapshotState state) {}

@@ -11,7 +11,7 @@ import org.apiguardian.api.API;
  * task never blocks. Late ticks may be delivered together, but never more ticks than the elapsed time justifies: after
  * a pause of the process, a leader must not assume that its followers had time to answer.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 @FunctionalInterface
 public interface Ticker {
     /** Stops a ticker. */

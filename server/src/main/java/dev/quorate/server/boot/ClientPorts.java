@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.boot;
 
-import dev.quorate.api.face.Face;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.FaultHandler;
@@ -14,25 +13,20 @@ import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.server.config.ClientConfig;
 import dev.quorate.server.startup.ReservedPorts;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 
 /** Client listeners of a member, one per transport on the class path. Thread-safe. */
 final class ClientPorts implements AutoCloseable {
     private final List<ApiTransport.Running> transports = new CopyOnWriteArrayList<>();
-    private final Duration watchProgressInterval;
     private final ReservedPorts reserved;
     private final CompletableFuture<Boolean> opened = new CompletableFuture<>();
     private List<ApiTransport> found = List.of();
     private volatile boolean opening;
     private boolean closing;
 
-    ClientPorts(Duration watchProgressInterval, ReservedPorts reserved) {
-        this.watchProgressInterval = watchProgressInterval;
+    ClientPorts(ReservedPorts reserved) {
         this.reserved = reserved;
     }
 
@@ -47,9 +41,7 @@ final class ClientPorts implements AutoCloseable {
         }
         found = adapters.passed(ApiTransport.class)
                 .map(List::of)
-                .orElseGet(
-                        () -> Stream.concat(adapters.all(ApiTransport.class), FaceTransport.load(watchProgressInterval))
-                                .toList());
+                .orElseGet(() -> adapters.all(ApiTransport.class).toList());
         if (found.isEmpty()) {
             throw new BootException("no transport is on the class path to listen on " + config.listenUrls()
                     + ": add quorate-transport-grpc");
@@ -149,68 +141,5 @@ final class ClientPorts implements AutoCloseable {
     public synchronized void close() {
         closing = true;
         transports.forEach(ApiTransport.Running::close);
-    }
-
-    /** Runs a transport that implements the deprecated port {@link Face}. */
-    @SuppressWarnings("deprecation") // adapts the deprecated port
-    private static final class FaceTransport implements ApiTransport {
-        private final Face face;
-        private final Duration watchProgressInterval;
-
-        private FaceTransport(Face face, Duration watchProgressInterval) {
-            this.face = face;
-            this.watchProgressInterval = watchProgressInterval;
-        }
-
-        /** Returns such transports on the class path. */
-        static Stream<ApiTransport> load(Duration watchProgressInterval) {
-            return Adapters.INSTALLED.all(Face.class).map(found -> new FaceTransport(found, watchProgressInterval));
-        }
-
-        @Override
-        public String name() {
-            return face.name();
-        }
-
-        @Override
-        public Running prepare(
-                Services services,
-                ListenerSettings settings,
-                Metrics metrics,
-                FaultHandler faults,
-                StallDetector stalls) {
-            var ports = new dev.quorate.api.face.ListenerSettings(
-                    settings.clientUrls(),
-                    settings.tls(),
-                    settings.requestBytesMax(),
-                    settings.concurrentStreamsMax(),
-                    settings.keepAliveMinNanos(),
-                    settings.keepAliveIntervalNanos(),
-                    settings.keepAliveTimeoutNanos(),
-                    watchProgressInterval.toNanos());
-            return new Running() {
-                private Optional<Face.Running> started = Optional.empty(); // guarded by ClientPorts
-
-                @Override
-                public void listen() throws IOException {
-                    started = Optional.of(face.start(services, ports, metrics));
-                }
-
-                @Override
-                public List<String> clientUrls() {
-                    return started.map(Face.Running::clientUrls).orElse(List.of());
-                }
-
-                @Override
-                public void drain() {
-                    started.ifPresent(Face.Running::drain);
-                }
-
-                @Override
-                public void close() {
-                    started.ifPresent(Face.Running::close);
-                }
-            };
-        }
     }
 }

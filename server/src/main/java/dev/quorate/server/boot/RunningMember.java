@@ -48,7 +48,7 @@ import org.slf4j.Logger;
  *
  * <p>Thread-safe.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class RunningMember implements AutoCloseable {
     private static final Logger LOG = Logs.of(RunningMember.class);
 
@@ -95,26 +95,6 @@ public final class RunningMember implements AutoCloseable {
      */
     public static RunningMember start(MemberConfig config) {
         return launch(config).awaitReady();
-    }
-
-    /**
-     * Starts a member and waits until it is ready.
-     *
-     * @deprecated use {@link #start(MemberConfig)} with the configuration of {@link dev.quorate.server.config}
-     */
-    @Deprecated
-    public static RunningMember start(dev.quorate.server.boot.MemberConfig config) {
-        return start(config.grouped());
-    }
-
-    /**
-     * Starts a member without waiting for other members.
-     *
-     * @deprecated use {@link #launch(MemberConfig)} with the configuration of {@link dev.quorate.server.config}
-     */
-    @Deprecated
-    public static RunningMember launch(dev.quorate.server.boot.MemberConfig config) {
-        return launch(config.grouped());
     }
 
     /**

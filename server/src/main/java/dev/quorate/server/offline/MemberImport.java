@@ -54,7 +54,7 @@ import org.apiguardian.api.API;
  * index. The members of a cluster must have the same index exactly if they have the same data: Raft then treats members
  * with a lower index as followers that are behind, and sends them the data of the leader. Not thread-safe.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class MemberImport implements AutoCloseable {
     private static final long TERM = 1;
 

@@ -149,9 +149,8 @@ public final class RecoverRequest {
         if (response == null) {
             if (late) {
                 Files.deleteIfExists(files.fileOf(request));
-                throw new IllegalArgumentException(
-                        "the instance does not respond, so the request is withdrawn. It runs"
-                                + " without the autopilot or with an older release, its disk is full, or it is still starting: see its log");
+                throw new IllegalArgumentException("the instance does not respond, so the request is withdrawn. It runs"
+                        + " without the autopilot, its disk is full, or it is still starting: see its log");
             }
             return false;
         }

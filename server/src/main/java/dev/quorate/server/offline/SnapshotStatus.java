@@ -24,7 +24,7 @@ import org.apiguardian.api.API;
  * @param sizeBytes size without the trailing hash
  * @param version version of the storage schema; empty for files of etcd 3.5 and older
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public record SnapshotStatus(int hash, long revision, long totalKeys, long sizeBytes, String version) {
     /**
      * Reads a file. Needs memory for all keys.

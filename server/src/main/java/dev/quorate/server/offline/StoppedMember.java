@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Store of a stopped member, in a data directory of Quorate or etcd. Holds the locks of the directory. Not thread-safe.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class StoppedMember implements AutoCloseable {
     /** Field of {@code InternalRaftRequest} that only older versions of etcd write. */
     private static final int V2_REQUEST_FIELD = 2;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.apiguardian.api.API;
 
 /** The keys in a snapshot file, or in the store {@code member/snap/db} of a stopped member. */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class StoredKeys {
 
     private StoredKeys() {}

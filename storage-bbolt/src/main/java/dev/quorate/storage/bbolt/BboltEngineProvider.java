@@ -14,7 +14,7 @@ import java.util.List;
 import org.apiguardian.api.API;
 
 /** The engine {@code bbolt}: one file, {@code db}, in the format of etcd's store. */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class BboltEngineProvider implements StorageEngineProvider {
     /** Creates the provider; called by {@link java.util.ServiceLoader}. */
     public BboltEngineProvider() {}

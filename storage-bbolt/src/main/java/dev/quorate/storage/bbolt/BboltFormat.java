@@ -13,7 +13,7 @@ import java.util.List;
 import org.apiguardian.api.API;
 
 /** Snapshots as bbolt files, which etcd's tools can create, check and restore. Thread-safe. */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class BboltFormat implements SnapshotFormat {
     /** Creates the format; called by {@link java.util.ServiceLoader}. */
     public BboltFormat() {}

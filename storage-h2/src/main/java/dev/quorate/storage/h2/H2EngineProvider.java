@@ -27,7 +27,7 @@ import org.h2.store.fs.FilePath;
 import org.jspecify.annotations.Nullable;
 
 /** The engine {@code h2}: MVStore on one file. */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class H2EngineProvider implements StorageEngineProvider {
     static final String FILE = "quorate.mv.db";
     static final String SCHEMES = AtomicFilePath.SCHEME + ":" + SteadyFilePath.SCHEME + ":";

@@ -10,7 +10,7 @@ import org.apiguardian.api.API;
 import org.h2.mvstore.MVStore;
 
 /** The engine {@code memory}: MVStore without a file. */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class MemoryEngineProvider implements StorageEngineProvider {
     /** Creates the provider; called by {@link java.util.ServiceLoader}. */
     public MemoryEngineProvider() {}

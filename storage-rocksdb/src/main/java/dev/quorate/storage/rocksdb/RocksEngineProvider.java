@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 
 /** The engine {@code rocksdb}. */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class RocksEngineProvider implements StorageEngineProvider {
     /**
      * System property: directory of RocksDB's native library. Without it, the library is extracted from its jar at each

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.apiguardian.api.API;
 
 /** Hashes passwords with bcrypt and signs tokens as JSON Web Tokens. */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class Credentials implements CredentialProvider {
     private final PasswordHasher passwords = new BcryptHasher();
 

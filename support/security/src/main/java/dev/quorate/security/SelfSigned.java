@@ -68,7 +68,7 @@ final class SelfSigned {
             DurableFiles.createPrivateDirectories(folder);
             make(cert, key, hosts, years, Instant.ofEpochMilli(nowMillis));
         }
-        return new TlsFiles(cert.toString(), key.toString(), cert.toString(), key.toString(), "", "", false, true);
+        return new TlsFiles(cert.toString(), key.toString(), cert.toString(), key.toString(), "", "");
     }
 
     private static void make(Path cert, Path key, List<String> hosts, int years, Instant now) throws IOException {

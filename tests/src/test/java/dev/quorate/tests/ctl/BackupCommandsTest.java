@@ -198,8 +198,8 @@ class BackupCommandsTest {
         "fetch DIR/backups DIR/new.db --rev 5, 1, does not have the revision 5",
         "fetch DIR/backups DIR/new.db --rev 2 --time 0:00, 128, either",
         "fetch DIR/backups DIR/new.db --time 2001-01-01T00:00Z, 1, a backup up to 2001",
-        "fetch DIR/backups DIR/new.db --history xyz, 128, hexadecimal",
-        "fetch DIR/backups DIR/new.db --history ffffffffffffffff, 1, timeline ffffffffffffffff in"
+        "fetch DIR/backups DIR/new.db --timeline xyz, 128, hexadecimal",
+        "fetch DIR/backups DIR/new.db --timeline ffffffffffffffff, 1, timeline ffffffffffffffff in"
     })
     void refusesWrongArguments(String line, int exitCode, String error) {
         assertThat(fail("backup " + line, exitCode)).contains(error).doesNotContain("SECRET");

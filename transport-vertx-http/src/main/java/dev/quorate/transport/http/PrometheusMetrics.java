@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import org.apiguardian.api.API;
 
 /** Metrics in the text format of Prometheus, with exactly the names of their registration. Thread-safe. */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class PrometheusMetrics implements Metrics {
     private final MetricRegistry registry;
     private final Metrics receiver;

@@ -80,9 +80,7 @@ final class TlsFlags {
                                         .text(files.trustedCaFile()),
                                 in.flag(crl, "Certificate revocation list (CRL) file.")
                                         .withoutKey()
-                                        .text(files.crlFile()),
-                                files.clientCertAuth(),
-                                files.selfSigned()),
+                                        .text(files.crlFile())),
                         new CertificateRules(
                                 flag(
                                                 prefix,

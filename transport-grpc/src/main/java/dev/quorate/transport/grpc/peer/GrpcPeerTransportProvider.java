@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Clients check that a certificate belongs to the host that they dialled. A context can replace this check by an
  * {@link javax.net.ssl.X509ExtendedTrustManager} of its own. Thread-safe.
  */
-@API(status = API.Status.STABLE)
+@API(status = API.Status.INTERNAL)
 public final class GrpcPeerTransportProvider implements PeerTransportProvider {
     /** Creates a provider. */
     public GrpcPeerTransportProvider() {}
