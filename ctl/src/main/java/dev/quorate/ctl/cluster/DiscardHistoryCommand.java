@@ -45,8 +45,7 @@ final class DiscardHistoryCommand {
         } catch (EtcdException e) {
             if (e.code() == StatusCode.UNIMPLEMENTED) {
                 throw new ExitException(
-                        ExitException.FAILED,
-                        "nothing was discarded: --endpoints must name an instance of Quorate after release 0.0.8");
+                        ExitException.FAILED, "nothing was discarded: --endpoints must name an instance of Quorate");
             }
             throw e;
         }

@@ -148,10 +148,7 @@ final class Examination {
                         failure == null ? login.exceptionally(none -> "").join() : "")
                 .completeOnTimeout("", deadline.remainingNanos() / 2, TimeUnit.NANOSECONDS)
                 .thenCompose(token -> onThread(() -> ProblemPage.parse(get(address, "/problems", token, chains))));
-        // An older release serves /metrics and /livez on one thread, so /metrics is requested after /livez.
-        var early = stall.handle((text, failure) -> true)
-                .completeOnTimeout(false, deadline.remainingNanos() / 2, TimeUnit.NANOSECONDS)
-                .thenCompose(asked -> metrics(address, chains));
+        var early = metrics(address, chains);
         // The member may install a snapshot before it gives its hash, which changes the origin in its metrics.
         var late = early.thenCompose(any -> hash).thenCompose(one -> one == null ? early : metrics(address, chains));
         discoveries.add(members);

@@ -97,10 +97,9 @@ record Source(
         return kind.isEmpty() ? looksLikeInstance() : kind.equals("database");
     }
 
-    /** The fallback for release 0.0.8 and for unreachable metrics. A proxy has no peer URLs either, but its ID is 0. */
+    /** The fallback for unreachable metrics. A proxy has no peer URLs either, but its ID is 0. */
     private boolean looksLikeInstance() {
-        return !metrics.named("quorate_database_up").isEmpty()
-                || (list != null && list.stream().anyMatch(one -> Check.of(one) == Check.DATABASE))
+        return (list != null && list.stream().anyMatch(one -> Check.of(one) == Check.DATABASE))
                 || (metrics.all().isEmpty()
                         && !members.isEmpty()
                         && members.stream()

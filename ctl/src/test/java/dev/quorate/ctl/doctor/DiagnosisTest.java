@@ -124,7 +124,7 @@ class DiagnosisTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"quorate_log_info{kind=\"database\"} 1", "quorate_database_up 1", ""})
+    @ValueSource(strings = {"quorate_log_info{kind=\"database\"} 1", ""})
     void advisesSnapshotsBeforeInstancesOfTwoPrimariesDiscardTheirData(String metrics) {
         assertThat(findingsOfTwoStrangers(metrics, 2).problems.keySet())
                 .extracting(Findings.Finding::remedy)

@@ -116,7 +116,7 @@ public final class PeerReports {
     private static MemberReport notChecked(long id, Throwable failure) {
         String why = EtcdException.causeOf(failure) instanceof PeerCallException known
                         && known.reason() == Reason.NOT_HANDLED
-                ? "it runs etcd or an older release of Quorate"
+                ? "it runs etcd"
                 : FailureText.of(failure);
         return new MemberReport(id, "", 0, List.of(), why.substring(0, Math.min(why.length(), FAILURE_LENGTH_MAX)));
     }

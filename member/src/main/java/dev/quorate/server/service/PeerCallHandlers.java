@@ -138,7 +138,7 @@ public final class PeerCallHandlers {
     }
 
     private static CompletableFuture<Bytes> promote(HandlerServices services, Bytes request) {
-        return withId(request.toUtf8(), id -> promoted(id, services.promotions().serveWithoutCaller(id)));
+        return withId(request.toUtf8(), id -> promoted(id, services.promotions().serve(id, "")));
     }
 
     private static CompletableFuture<Bytes> promoteAs(HandlerServices services, Bytes request) {

@@ -8,8 +8,6 @@ import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
-import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.access.Access;
@@ -19,9 +17,7 @@ import dev.quorate.server.replication.PeerErrorMessages;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.slf4j.Logger;
 
 /**
  * Promotes learners. Only the leader tracks their progress, so other members have to call it.
@@ -33,29 +29,17 @@ import org.slf4j.Logger;
  * <p>Thread-safe. Source: etcd v3.7.1, {@code PromoteMember} in {@code server/etcdserver/server.go}.
  */
 final class Promotions {
-    private static final Logger LOG = Logs.of(Promotions.class);
-    private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final Membership membership;
     private final MembershipChanges changes;
     private final LeaderCalls leader;
     private final AccessControl control;
-    private final long memberId;
     private final Metrics metrics;
     private final Metrics.Counter successes;
 
-    Promotions(
-            Membership membership,
-            MembershipChanges changes,
-            LeaderCalls leader,
-            AccessControl control,
-            long memberId,
-            Metrics metrics) {
-        this.membership = membership;
+    Promotions(MembershipChanges changes, LeaderCalls leader, AccessControl control, Metrics metrics) {
         this.changes = changes;
         this.leader = leader;
         this.control = control;
-        this.memberId = memberId;
         this.metrics = metrics;
         this.successes = metrics.counter(
                 "etcd_server_learner_promote_successes",
@@ -76,7 +60,7 @@ final class Promotions {
         if (!token.isEmpty()) {
             var withToken = forwarded(
                     id, PeerCallNames.PROMOTE_AS, number + " " + token, PeerErrorMessages::finalPromotionError);
-            return leader.run(withToken, plain).thenCompose(members -> members);
+            return leader.run(withToken).thenCompose(members -> members);
         }
         var checked = new LeaderCalls.Task<>(
                 plain.local(),
@@ -143,39 +127,5 @@ final class Promotions {
     CompletableFuture<List<Member>> serve(long id, String token) {
         Access access = control.of(Caller.client(token, "", ""));
         return access.asAdmin(() -> promote(id, access.token()));
-    }
-
-    /**
-     * Serves a promotion that does not name its caller. Releases that send no token check the caller only on its own
-     * member. So the request is accepted while a member does not know the calls that have replaced it.
-     */
-    CompletableFuture<List<Member>> serveWithoutCaller(long id) {
-        if (!control.authenticator().state().enabled()) {
-            return serve(id, "");
-        }
-        return hasEarlierMember().thenCompose(earlier -> {
-            if (!earlier) {
-                return serve(id, "");
-            }
-            LOG.atWarn()
-                    .addKeyValue("requested-member-id", Long.toHexString(id))
-                    .log("accepting member promote request without a user, because a member runs an earlier release");
-            return promote(id, "");
-        });
-    }
-
-    private CompletableFuture<Boolean> hasEarlierMember() {
-        CompletableFuture<Boolean> found = new CompletableFuture<>();
-        CompletableFuture<?>[] probes = membership.members().stream()
-                .filter(member -> member.id() != memberId)
-                .map(member -> control.replication()
-                        .calls()
-                        .call(member.id(), PeerCallNames.CHECK_PROMOTION, Bytes.EMPTY, PROBE_NANOS)
-                        .handle((response, failure) ->
-                                failure != null && LeaderCalls.isNotHandled(failure) && found.complete(true))
-                        .toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture.allOf(probes).thenRun(() -> found.complete(false));
-        return found;
     }
 }

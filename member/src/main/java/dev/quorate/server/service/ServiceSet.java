@@ -114,8 +114,7 @@ public final class ServiceSet implements Services, Delegate.Source {
         leases = new LeaseService(state, replication, keeping, quota, headers, all, localCopy);
         recipes = Recipes.of(kv, watches, leases, delays::afterMillis, environment.faults());
         MembershipChanges changes = new MembershipChanges(membership, replication, delays, settings);
-        promotions =
-                new Promotions(membership, changes, leader, accessControl, settings.memberId(), environment.metrics());
+        promotions = new Promotions(changes, leader, accessControl, environment.metrics());
         cluster = new ClusterService(membership, changes, replication, promotions, headers, clock);
         health = new HealthService(
                 kv, state, replication, settings, defragmentations, parts.stalledWorkers(), problems::poll);

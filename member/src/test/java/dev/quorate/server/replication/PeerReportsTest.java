@@ -80,7 +80,7 @@ class PeerReportsTest {
 
         assertThat(collect(Caller.TRUSTED))
                 .extracting(MemberReport::notChecked)
-                .containsExactly("", "it runs etcd or an older release of Quorate", "x".repeat(300), "not connected");
+                .containsExactly("", "it runs etcd", "x".repeat(300), "not connected");
     }
 
     @Test

@@ -75,11 +75,9 @@ class PromotionsTest {
     }
 
     @Test
-    void leaderAcceptsAPromotionWithoutCallerOnlyWhileAMemberRunsAnEarlierRelease() {
-        test.peers.fail(Reason.REFUSED, "membership: ID not found").fail(Reason.UNREACHABLE, "not connected");
-        assertDenied("promote", "3", EtcdError.USER_EMPTY);
+    void leaderDeniesAPromotionWithoutACallerBesideEtcd() {
         test.peers.fail(Reason.NOT_HANDLED, "404 page not found");
-        assertThat(MemberRecords.decodeList(ask("promote", "3"))).isEqualTo(PROMOTED);
+        assertDenied("promote", "3", EtcdError.USER_EMPTY);
     }
 
     @Test
@@ -96,15 +94,6 @@ class PromotionsTest {
         fails(cluster.memberPromote(3), EtcdError.INVALID_AUTH_TOKEN);
         assertThat(test.peers.asked).containsExactly("2 promote-as");
         assertThat(test.peers.requests).containsExactly(Bytes.utf8("3 " + root));
-    }
-
-    @Test
-    void followerOmitsTheTokenForALeaderOfAnEarlierRelease() {
-        test.peers.fail(Reason.NOT_HANDLED, "no handler").answer(MemberRecords.encodeAll(PROMOTED));
-        assertThat(get(follower(Caller.client(root, "", "")).memberPromote(3)).members())
-                .isEqualTo(PROMOTED);
-        assertThat(test.peers.asked).containsExactly("2 promote-as", "2 promote");
-        assertThat(test.peers.requests).endsWith(Bytes.utf8("3"));
     }
 
     @Test

@@ -409,7 +409,6 @@ final class ClusterSearch implements AutoCloseable {
                         false,
                         true,
                         pending != null && pending.mayForce(),
-                        true,
                         0,
                         copies.endLaterThan(Objects.requireNonNullElse(end, Position.START)),
                         copies.verdicts()));

@@ -119,7 +119,7 @@ final class MemberAutopilot {
                 : member.quarantine().record();
         return new Report(
                 now.in(Stage.MEMBER, now.lineage().endingAt(end), membership.members(), false, now.repair()),
-                new Report.Status(leader != 0, applying, false, true, leader, copyEnd, verdicts));
+                new Report.Status(leader != 0, applying, false, leader, copyEnd, verdicts));
     }
 
     private CompletionStage<Bytes> answer(Bytes request) {

@@ -343,7 +343,7 @@ final class Sentences {
         if (known.callerWithData().isPresent()) {
             return "is called by " + known.callerWithData().orElseThrow().name() + ", which has data";
         } else if (known.unread()) {
-            return "has not read its initial-snapshot yet"; // must not change, since release 0.0.5 compares it
+            return "has not read its initial-snapshot yet";
         }
         Stream<String> exports = known.exporters().stream()
                 .map(other -> "knows that " + other.name() + " "
@@ -355,7 +355,6 @@ final class Sentences {
 
     static String operatorForBootstrap(BootstrapDecision bootstrap, Report own, Survey survey) {
         String reason = switch (bootstrap.outcome()) {
-            case OLDER_RELEASE -> "initial-snapshot needs a newer release on all seeds";
             case NO_LATEST_SNAPSHOT -> KNOWN_DATA + ": " + bootstrap.detail();
             default -> KNOWN_DATA;
         };
@@ -441,7 +440,6 @@ final class Sentences {
                 "a quorum may be working, since " + describe(decision.survey())
                         + ". Give those seeds the same settings, or stop them";
             case OTHER_HAS_LEADER -> name + " has a leader";
-            case OTHER_RUNS_OLDER_RELEASE -> name + " runs an older release: upgrade it, or stop it";
             case OTHER_HAS_LATER_RECOVERY -> name + " has the data of a later recovery";
             case OTHER_HAS_NEWER_LOG ->
                 name + " has a newer log: "

@@ -66,7 +66,7 @@ class OutvotedSurvivorTest {
         Lineage log = Lineage.of(7).endingAt(new Position(2, id == ODD ? 20 : 10));
         return new Report(
                 new Instance(self, Instance.Stage.MEMBER, log, List.of(self), false, "", false, Repair.NONE),
-                new Report.Status(false, false, false, true, 0, null, record.encode()));
+                new Report.Status(false, false, false, 0, null, record.encode()));
     }
 
     private static RecoveryDecision decide(Report own, Report other) {

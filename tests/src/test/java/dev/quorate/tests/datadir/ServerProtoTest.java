@@ -177,10 +177,10 @@ class ServerProtoTest {
                   }
                 }
                 seeds: "a" token: "t" removed: true obstacle: SNAPSHOTS obstacle_text: "has" snapshots { path: "b.db" }
-                has_leader: true leader_id: 5 forcing: true
+                has_leader: true leader_id: 5 forcing: true recovers: true
                 """);
 
-        assertThat(report.status()).isEqualTo(new Report.Status(true, false, true, false, 5, null, Bytes.EMPTY));
+        assertThat(report.status()).isEqualTo(new Report.Status(true, false, true, 5, null, Bytes.EMPTY));
         assertThat(report.instance().lineage().forks())
                 .containsExactly(new Lineage.Fork(6, 10, new Position(2, 12), 5, 9));
         assertThat(report.instance().repair().file().revision()).isEqualTo(4);

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
  *
  * <p>A lease must never expire early. So a renewal also clears a checkpoint that is still in flight, by a proposal that
  * follows it in the log. Nothing is proposed under the lock, since that may run callbacks which renew. A leader that
- * runs etcd or an earlier release clears none, unless it has the feature gate. Without that gate, checkpoints are
- * therefore saved only while all members confirm that they clear them, and are removed when one does not.
+ * runs etcd clears none, unless it has the feature gate. Without that gate, checkpoints are therefore saved only while
+ * all members confirm that they clear them, and are removed when one does not.
  *
  * <p>Below cluster version 3.6, etcd by default clears a checkpoint only in memory, and reads the stored one again at
  * each startup ({@code shouldPersistCheckpoints} in its {@code lessor.go}). Applying a checkpoint always stores it

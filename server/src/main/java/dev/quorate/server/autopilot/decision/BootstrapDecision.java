@@ -44,9 +44,7 @@ public record BootstrapDecision(
         /** A seed knows of data that is not in a file that {@code initial-snapshot} offers. */
         KNOWN_DATA,
         /** None of the offered files is known to include all other files. */
-        NO_LATEST_SNAPSHOT,
-        /** A seed runs a release that cannot take part in a restore. */
-        OLDER_RELEASE
+        NO_LATEST_SNAPSHOT
     }
 
     /**
@@ -105,8 +103,6 @@ public record BootstrapDecision(
             return only(Outcome.EMPTY);
         } else if (!all.isEmpty() && all.stream().noneMatch(place -> isChoosable(place.file, owner, selection))) {
             return only(Outcome.KNOWN_DATA);
-        } else if (seeds.values().stream().anyMatch(seed -> !seed.status().recovers())) {
-            return only(Outcome.OLDER_RELEASE);
         }
         BackupChoice choice = BackupChoice.among(all.stream().map(Place::file).toList(), owner, selection);
         if (!choice.obstacle().isEmpty()) {

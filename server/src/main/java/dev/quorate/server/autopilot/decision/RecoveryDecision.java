@@ -87,7 +87,6 @@ public record RecoveryDecision(
         /** A seed runs with other settings. It does not answer, but may be part of a quorum. */
         OTHER_SETTINGS,
         OTHER_HAS_LEADER,
-        OTHER_RUNS_OLDER_RELEASE,
         OTHER_HAS_LATER_RECOVERY,
         OTHER_HAS_NEWER_LOG,
         OTHER_CAN_VOTE,
@@ -264,9 +263,7 @@ public record RecoveryDecision(
     private Optional<Reason> compareWith(Report report) {
         Instance other = report.instance();
         Position theirs = report.latestEnd();
-        if (trigger != Trigger.FLAG && !report.status().recovers()) {
-            return Optional.of(Reason.OTHER_RUNS_OLDER_RELEASE);
-        } else if (other.clusterId() != own.clusterId()) {
+        if (other.clusterId() != own.clusterId()) {
             return other.lineage().forkFrom(own.lineage()).map(fork -> Reason.OTHER_HAS_LATER_RECOVERY);
         } else if (theirs == null || isOutvoted(report) || theirs.compareTo(end) < 0) {
             return Optional.empty();

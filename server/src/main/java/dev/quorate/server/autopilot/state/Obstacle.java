@@ -36,15 +36,10 @@ public record Obstacle(Kind kind, String text, List<KnownSnapshot> snapshots) {
         return new Obstacle(Kind.BLOCKED, text, List.of());
     }
 
-    /**
-     * Decodes an obstacle. An earlier release sends no kind, and a later one may send an unknown kind. Such an obstacle
-     * must still block the caller.
-     */
+    /** Decodes an obstacle. A later release may send an unknown kind, which must still block the caller. */
     static Obstacle decode(long number, String text, List<KnownSnapshot> snapshots) {
         if (number > 0 && number < Kind.values().length) {
             return new Obstacle(Kind.values()[(int) number], text, snapshots);
-        } else if (number == 0 && !snapshots.isEmpty()) {
-            return new Obstacle(Kind.SNAPSHOTS, text, snapshots);
         }
         return number == 0 && text.isEmpty() ? NONE : blocked(text);
     }

@@ -31,12 +31,11 @@ public record Report(Instance instance, Status status, String seeds, String toke
     public static final String CALL = PeerCallNames.AUTOPILOT;
 
     /**
-     * What the sender is doing. An earlier release sends false for the values that it does not know.
+     * What the sender is doing.
      *
      * @param hasLeader it leads, or is connected to a leader
      * @param applying it has not applied the log that it has received
      * @param forcing it is about to force a recovery
-     * @param recovers its release has {@code quoratectl recover} and {@code initial-snapshot}
      * @param leaderId the id of its leader; 0 if it is not known
      * @param copyEnd the last entry in old data that the sender keeps, if that data is intact and goes further than the
      *     log of its member; otherwise null
@@ -46,12 +45,11 @@ public record Report(Instance instance, Status status, String seeds, String toke
             boolean hasLeader,
             boolean applying,
             boolean forcing,
-            boolean recovers,
             long leaderId,
             @Nullable Position copyEnd,
             Bytes verdicts) {
         public Status(boolean hasLeader, boolean applying, boolean forcing) {
-            this(hasLeader, applying, forcing, true, 0, null, Bytes.EMPTY);
+            this(hasLeader, applying, forcing, 0, null, Bytes.EMPTY);
         }
     }
 
@@ -75,8 +73,7 @@ public record Report(Instance instance, Status status, String seeds, String toke
         if (others.stream().noneMatch(other -> other.instance.id() == status.leaderId && !other.status.hasLeader)) {
             return this;
         }
-        Status checked =
-                new Status(false, status.applying, status.forcing, status.recovers, 0, status.copyEnd, status.verdicts);
+        Status checked = new Status(false, status.applying, status.forcing, 0, status.copyEnd, status.verdicts);
         return new Report(instance, checked, seeds, token, removed, obstacle);
     }
 
@@ -120,7 +117,7 @@ public record Report(Instance instance, Status status, String seeds, String toke
                 .bool(6, status.hasLeader)
                 .bool(7, status.applying)
                 .bool(8, status.forcing)
-                .bool(9, status.recovers)
+                .bool(9, true) // the previous release takes part in no recovery without it
                 .bytes(14, status.verdicts)
                 .varint(11, status.leaderId)
                 .varint(12, obstacle.kind().ordinal());
@@ -141,7 +138,6 @@ public record Report(Instance instance, Status status, String seeds, String toke
         boolean hasLeader = false;
         boolean applying = false;
         boolean forcing = false;
-        boolean recovers = false;
         long leaderId = 0;
         Bytes verdicts = Bytes.EMPTY;
         long kind = 0;
@@ -157,7 +153,6 @@ public record Report(Instance instance, Status status, String seeds, String toke
                 case 6 -> hasLeader = in.bool();
                 case 7 -> applying = in.bool();
                 case 8 -> forcing = in.bool();
-                case 9 -> recovers = in.bool();
                 case 10 -> snapshots.add(KnownSnapshot.decode(in.bytes()));
                 case 11 -> leaderId = in.varint();
                 case 12 -> kind = in.varint();
@@ -166,7 +161,7 @@ public record Report(Instance instance, Status status, String seeds, String toke
                 default -> in.skip();
             }
         }
-        Status status = new Status(hasLeader, applying, forcing, recovers, leaderId, copyEnd, verdicts);
+        Status status = new Status(hasLeader, applying, forcing, leaderId, copyEnd, verdicts);
         return new Report(
                 Instance.decode(instance), status, seeds, token, removed, Obstacle.decode(kind, obstacle, snapshots));
     }

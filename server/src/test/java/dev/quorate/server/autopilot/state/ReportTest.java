@@ -92,9 +92,9 @@ final class ReportTest {
     void keepsTheLeaderOfALearnerUnlessThatHasSteppedDown(boolean leads) {
         Instance voter = new Instance(OTHER, Stage.MEMBER, Lineage.of(7), List.of(), false, "", false, Repair.NONE);
         Report leader = new Report(voter, new Report.Status(leads, false, false));
-        Report learner = Report.decode(new Report(
-                        FULL, new Report.Status(true, false, false, true, OTHER.id(), new Position(2, 5), Bytes.EMPTY))
-                .encode());
+        Report learner = Report.decode(
+                new Report(FULL, new Report.Status(true, false, false, OTHER.id(), new Position(2, 5), Bytes.EMPTY))
+                        .encode());
 
         assertThat(learner.checkedAgainst(List.of(leader)).status().hasLeader()).isEqualTo(leads);
         assertThat(learner.checkedAgainst(List.of()).status().hasLeader()).isTrue();
@@ -105,7 +105,7 @@ final class ReportTest {
         Instance voter = new Instance(OTHER, Stage.MEMBER, Lineage.of(7), List.of(), false, "", false, Repair.NONE);
         Report.Status leaderless = new Report.Status(false, false, false);
         Report formerLeader = new Report(voter, leaderless);
-        Report learner = new Report(FULL, new Report.Status(true, false, false, true, OTHER.id(), null, Bytes.EMPTY));
+        Report learner = new Report(FULL, new Report.Status(true, false, false, OTHER.id(), null, Bytes.EMPTY));
         Report third = new Report(
                 Instance.withNewId(new Member(3, "c", List.of(), List.of(), true), Lineage.of(0), Repair.NONE),
                 leaderless);

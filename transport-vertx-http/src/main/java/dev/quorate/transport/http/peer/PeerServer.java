@@ -333,7 +333,7 @@ final class PeerServer {
 
     /**
      * Passes a promotion on with its token. Without a token, a request that names its sender is a plain promotion: only
-     * members of Quorate add that header, and earlier releases send no token.
+     * members of Quorate add that header.
      */
     private CompletableFuture<Bytes> callHandler(HttpServerRequest request, CallPath call, Bytes argument) {
         String token = Objects.requireNonNullElse(request.getHeader("Authorization"), "");
