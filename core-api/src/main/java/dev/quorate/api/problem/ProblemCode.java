@@ -376,18 +376,6 @@ public enum ProblemCode {
                 .findFirst();
     }
 
-    /**
-     * Returns the notice for a store of format 1 in a database. It is informational, and fails no check.
-     *
-     * @param outdated whether an instance is present that cannot read format 2
-     */
-    public static String databaseFormatNotice(boolean outdated) {
-        return "The store has format 1, in which each restart of the database ends all watches, and some restores repeat fencing tokens. "
-                + (outdated
-                        ? "It must keep that format while an instance of release 0.0.8 is present."
-                        : "If no instance of release 0.0.8 will start again, upgrade it with sql/postgresql-upgrade-2.sql. The jar quorate-log-postgres has that file as dev/quorate/log/postgres/upgrade-2.sql.");
-    }
-
     /** Returns a problem without times, which the list of a member adds. */
     public Problem of(String subject, String cause) {
         return new Problem(text(), subject, cause, remedy, Instant.EPOCH, null);

@@ -2,7 +2,6 @@
 package dev.quorate.ctl.doctor;
 
 import dev.quorate.api.model.Member;
-import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.ctl.doctor.Findings.Quorum;
 import java.util.List;
 import java.util.stream.DoubleStream;
@@ -45,8 +44,7 @@ final class DatabaseChecks {
                 + (survey.members.isEmpty() || survey.members.containsKey(0L)
                         ? "."
                         : "; " + responded + " of " + survey.members.size() + " instances responded.")
-                + condition(survey)
-                + format(survey);
+                + condition(survey);
         survey.reached.forEach((id, source) -> {
             source.gaps().remove(Check.LAG);
             source.gaps().remove(Check.BACKUP);
@@ -72,15 +70,6 @@ final class DatabaseChecks {
                 + (known(survey, "quorate_database_synchronous_standby").min().orElse(0) == 1
                         ? "Commits wait for a synchronous standby."
                         : "No standby is synchronous, so a failover can lose writes, unless the storage is replicated.");
-    }
-
-    private static String format(Survey survey) {
-        List<Source> old = survey.reached.values().stream()
-                .filter(one -> one.metrics().value("quorate_database_format") == 1)
-                .toList();
-        boolean outdated =
-                old.stream().anyMatch(one -> one.metrics().value("quorate_database_outdated_instances") != 0);
-        return old.isEmpty() ? "" : " " + ProblemCode.databaseFormatNotice(outdated);
     }
 
     private static DoubleStream known(Survey survey, String metric) {

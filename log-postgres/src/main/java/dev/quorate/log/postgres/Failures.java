@@ -97,12 +97,9 @@ final class Failures {
                     "QS004",
                     Kind.UNUSABLE,
                     "stop that server, and let the URL lead to the current primary; start no instance until then. If you have restored it on purpose, save the later writes with \"quoratectl snapshot save\" (in an application, with Snapshots.save) from each instance, keep the highest revision, remove the servers with a later timeline from the URL, and restart all instances"),
-            new Rule(
-                    "QS005",
-                    Kind.UNUSABLE,
-                    "give the schema its former name again. Or, unless release 0.0.8 has to use this store, "
-                            + UPGRADE),
+            new Rule("QS005", Kind.UNUSABLE, "give the schema its former name again. Or " + UPGRADE),
             new Rule("QS006", Kind.UNUSABLE, UPGRADE),
+            new Rule("QS008", Kind.REJECTED, UPGRADE),
             new Rule("QW001", Kind.UNAVAILABLE, STANDBY),
             new Rule("QW00[23]|40", Kind.UNAVAILABLE, "a retry is enough, which an instance makes by itself"),
             new Rule("QW004", Kind.UNAVAILABLE, "remove the cause of this warning, such as a trigger or an extension"),

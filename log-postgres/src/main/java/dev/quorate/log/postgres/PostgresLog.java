@@ -74,16 +74,10 @@ final class PostgresLog implements SharedLog {
         return List.of(appends, reads, chores, listener);
     }
 
-    /** Returns the store's ID, which is negated for format 2. */
-    private long markedId(Layout layout) {
-        return layout.stamps() ? -storeId : storeId;
-    }
-
-    /** Runs a statement whose first argument is the store's ID. */
-    private <T> T query(Session session, Layout layout, String sql, Session.Reader<T> reader, Object... further)
-            throws SQLException {
+    /** Runs a statement whose first argument is the store's ID, which the routines of format 2 expect negated. */
+    private <T> T query(Session session, String sql, Session.Reader<T> reader, Object... further) throws SQLException {
         Object[] arguments = new Object[further.length + 1];
-        arguments[0] = markedId(layout);
+        arguments[0] = -storeId;
         System.arraycopy(further, 0, arguments, 1, further.length);
         return session.query(schema.qualify(sql), reader, arguments);
     }
@@ -94,7 +88,7 @@ final class PostgresLog implements SharedLog {
 
     /** Runs a maintenance statement. One that returns true has stored something, so it is not retried. */
     private <T> CompletableFuture<T> chore(String sql, Session.Reader<T> reader, Object... further) {
-        return call(chores, Boolean.TRUE::equals, (session, layout) -> query(session, layout, sql, reader, further));
+        return call(chores, Boolean.TRUE::equals, (session, layout) -> query(session, sql, reader, further));
     }
 
     private <T> CompletableFuture<T> submit(Lane lane, Lane.Work<T> work) {
@@ -185,9 +179,9 @@ final class PostgresLog implements SharedLog {
         return call(lane, tail -> true, (session, layout) -> {
             Session.Reader<Tail> reader = result -> {
                 layout.confirm(result);
-                return tail(result, layout, page(result), 0);
+                return tail(result, page(result), 0);
             };
-            return query(session, layout, sql, reader, known.row(), known.link());
+            return query(session, sql, reader, known.row(), known.link());
         });
     }
 
@@ -196,10 +190,8 @@ final class PostgresLog implements SharedLog {
         String sql = "CALL \"quorate\".append_v1(?, ?, ?, ?, ?, ?)";
         // An append that misses the last rows violates the primary key, so a success is conclusive.
         return call(appends, tail -> tail.appended() != 0, (session, layout) -> {
-            Object[] all = {
-                known.row(), known.link(), (layout.stamps() ? "stamped " : "") + identity, client.get(), data
-            };
-            Tail tail = query(session, layout, sql, result -> appended(result, layout, known, data), all);
+            Object[] all = {known.row(), known.link(), "stamped " + identity, client.get(), data};
+            Tail tail = query(session, sql, result -> appended(result, known, data), all);
             if (announce && tail.appended() != 0) {
                 announce(tail.appended(), data.length());
             }
@@ -207,20 +199,20 @@ final class PostgresLog implements SharedLog {
         });
     }
 
-    private Tail appended(ResultSet result, Layout layout, Position known, Bytes data) throws SQLException {
+    private Tail appended(ResultSet result, Position known, Bytes data) throws SQLException {
         wraparound = checkWarnings(result);
         List<Row> rows = page(result);
         byte[] link = result.getBytes("own_link");
         if (link == null) {
-            return tail(result, layout, rows, 0);
+            return tail(result, rows, 0);
         }
         guessed = false;
         long own = result.getLong("head");
         if (own == known.row() + rows.size() + 1) {
-            Bytes stored = layout.stamps() ? stamped(data, result.getLong("clock")) : data;
+            Bytes stored = stamped(data, result.getLong("clock"));
             rows.add(new Row(new Position(own, Bytes.wrap(link)), stored));
         }
-        return tail(result, layout, rows, own);
+        return tail(result, rows, own);
     }
 
     private static Bytes stamped(Bytes data, long stamp) {
@@ -251,13 +243,13 @@ final class PostgresLog implements SharedLog {
         return accepted;
     }
 
-    private static Server server(ResultSet result, Layout layout) throws SQLException {
-        return new Server(result.getString("identity"), result.getLong("clock"), layout.format());
+    private static Server server(ResultSet result) throws SQLException {
+        return new Server(result.getString("identity"), result.getLong("clock"));
     }
 
-    private static Tail tail(ResultSet result, Layout layout, List<Row> rows, long appended) throws SQLException {
+    private static Tail tail(ResultSet result, List<Row> rows, long appended) throws SQLException {
         Match match = Match.valueOf(result.getString("match"));
-        return new Tail(server(result, layout), match, result.getLong("head"), rows, appended);
+        return new Tail(server(result), match, result.getLong("head"), rows, appended);
     }
 
     private static List<Row> page(ResultSet result) throws SQLException {
@@ -297,16 +289,16 @@ final class PostgresLog implements SharedLog {
         String sql = "SELECT * FROM \"quorate\".catalog_v1(?)";
         return call(chores, catalog -> false, (session, layout) -> {
             try {
-                return query(session, layout, sql, result -> readCatalog(result, layout));
+                return query(session, sql, PostgresLog::readCatalog);
             } catch (SQLException e) {
                 Salvage.requireUnreadable(e);
-                return query(session, layout, Salvage.CATALOG, result -> readCatalog(result, layout));
+                return query(session, Salvage.CATALOG, PostgresLog::readCatalog);
             }
         });
     }
 
-    private static Catalog readCatalog(ResultSet result, Layout layout) throws SQLException {
-        Server server = server(result, layout);
+    private static Catalog readCatalog(ResultSet result) throws SQLException {
+        Server server = server(result);
         boolean origin = result.getBoolean("origin");
         List<StoredSnapshot> snapshots = new ArrayList<>();
         for (boolean more = result.getBytes("link") != null; more; more = result.next()) {
@@ -366,10 +358,10 @@ final class PostgresLog implements SharedLog {
         String sql = "CALL \"quorate\".prune_v1(?, ?, ?)";
         return call(chores, pruned -> false, (session, layout) -> {
             try {
-                return query(session, layout, sql, result -> Pruned.valueOf(result.getString(1)), identity, keptRow);
+                return query(session, sql, result -> Pruned.valueOf(result.getString(1)), identity, keptRow);
             } catch (SQLException e) {
                 Salvage.requireUnreadable(e);
-                session.execute(schema.qualify(Salvage.pruning(markedId(layout), identity, keptRow)));
+                session.execute(schema.qualify(Salvage.pruning(-storeId, identity, keptRow)));
                 return Pruned.SOME;
             }
         });

@@ -79,6 +79,23 @@ final class Schema {
         }
     }
 
+    /** Upgrades a store of format 1 in one transaction, which only the schema's owner may do. */
+    void upgrade(Session session) throws SQLException {
+        try {
+            session.execute(qualify(script("upgrade-2.sql")));
+            LOG.log(System.Logger.Level.INFO, "the store in the schema " + quoted + " was upgraded to format 2");
+        } catch (SQLException e) {
+            if ("42501".equals(e.getSQLState())) {
+                throw new SQLException(
+                        "the store in the schema " + quoted + " has format 1, and this role cannot upgrade it: "
+                                + Failures.of(e).getMessage(),
+                        "QS008");
+            } else if (!"40001".equals(e.getSQLState())) { // above READ COMMITTED, another client has come first
+                throw e;
+            }
+        }
+    }
+
     private boolean exists(Session session) throws SQLException {
         return session.query(qualify(SURVEY), row -> {
             if (row.getBoolean(2)) {

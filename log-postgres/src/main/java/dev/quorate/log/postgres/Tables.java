@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.log.postgres;
 
+import dev.quorate.raft.spi.SharedLog;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.function.Predicate;
 
 /**
- * Ensures that one client is answered from its own, current tables, and in their format. Thread-safe.
+ * Ensures that one client is answered from its own, current tables, and upgrades them if they have format 1.
+ * Thread-safe.
  *
  * <p>A routine takes its snapshot before it locks the tables. If pg_repack or a restore replaces a table's file in
  * between, the routine misses rows. So an answer counts only if the files are those that were known before the call.
@@ -26,6 +28,7 @@ final class Tables {
     /** Reads the layout. Row-level security counts as hiding rows if it has no policy, or if rows are missing. */
     private static final String SURVEY = """
             SELECT (SELECT max(format) FROM "quorate".store) AS format,
+              (SELECT max(xmin::text) FROM "quorate".store) AS version,
               (SELECT nullif(substring(prosrc FROM '"[^"]+"'), '"quorate"') FROM pg_proc
                WHERE oid = to_regproc('"quorate".lock_v1')) AS former,
               (SELECT prosrc !~ 'stamped' FROM pg_proc WHERE oid = to_regproc('"quorate".append_v1')) AS outdated,
@@ -34,18 +37,17 @@ final class Tables {
                WHERE row_security_active(id) AND (? OR NOT EXISTS (SELECT FROM pg_policy WHERE polrelid = id))) AS hidden,
             """ + FILES;
 
-    private static final int NEWEST_FORMAT = 2;
     private static final int ATTEMPTS = 5;
 
     private final Schema schema;
-    private volatile Layout known = new Layout(1, "");
+    private volatile Layout known = new Layout(0, "", "");
 
-    /** The state of the tables that a call assumes. The routines reject a call that assumes the wrong format. */
-    record Layout(int format, String files) {
-        boolean stamps() {
-            return format > 1;
-        }
-
+    /**
+     * The state of the tables that a call assumes.
+     *
+     * @param version changes with each upgrade, also with that of another client
+     */
+    record Layout(int format, String version, String files) {
         /** Checks the column {@link Tables#FILES} of an answer, which saves a second query. */
         void confirm(ResultSet row) throws SQLException {
             if (!files.equals(row.getString("files"))) {
@@ -63,7 +65,7 @@ final class Tables {
     }
 
     /**
-     * Runs a statement, and retries it if the tables were rewritten or have another format.
+     * Runs a statement, and retries it if the tables were rewritten or upgraded.
      *
      * @param conclusive whether a result holds in any case. Otherwise its statement must be safe to retry
      */
@@ -93,23 +95,28 @@ final class Tables {
         throw rewritten();
     }
 
-    /** Reads the layout, and fails if this client cannot use the tables. */
+    /** Reads the layout, upgrades format 1, and fails if this client cannot use the tables. */
     private Layout survey(Session session, boolean missesRows) throws SQLException {
         Layout found = session.query(schema.qualify(SURVEY), this::read, missesRows);
+        if (found.format == 1) {
+            schema.upgrade(session);
+            found = session.query(schema.qualify(SURVEY), this::read, missesRows);
+        }
         known = found;
         return found;
     }
 
     private Layout read(ResultSet row) throws SQLException {
-        Layout layout = new Layout(Math.max(1, row.getInt("format")), row.getString("files"));
+        Layout layout =
+                new Layout(row.getInt("format"), String.valueOf(row.getString("version")), row.getString("files"));
         String place = schema.qualify("the schema \"quorate\"");
         String former = row.getString("former");
         String hidden = row.getString("hidden");
-        if (layout.format > NEWEST_FORMAT) {
+        if (layout.format > SharedLog.FORMAT) {
             throw new SQLException("the store has the newer format " + layout.format, "QS003");
         } else if (former != null) {
             throw new SQLException(place + " was renamed, and its routines still use the tables of " + former, "QS005");
-        } else if (layout.stamps() && row.getBoolean("outdated")) {
+        } else if (layout.format == SharedLog.FORMAT && row.getBoolean("outdated")) {
             throw new SQLException(place + " has data of format 2, but the routines of format 1", "QS006");
         } else if (hidden != null) {
             throw new SQLException("row-level security restricts these tables in " + place + ": " + hidden, "QS007");

@@ -37,8 +37,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 /** Logins, pools, and connections that hang. */
@@ -209,10 +207,9 @@ class ConnectionsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void appendsAgainWhileTheBackendOfADeadConnectionRemains(int format) throws IOException {
-        database.createStore(format);
+    @Test
+    void appendsAgainWhileTheBackendOfADeadConnectionRemains() throws IOException {
+        database.createStore(2);
         try (FreezingProxy proxy = new FreezingProxy(server.port())) {
             SharedLog log =
                     clients.open(PostgresDatabase.of(database.at(proxy.port()).url())

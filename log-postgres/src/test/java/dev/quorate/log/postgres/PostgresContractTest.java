@@ -52,11 +52,6 @@ class PostgresContractTest {
         }
 
         @Override
-        protected void upgrade() {
-            database().upgradeStore();
-        }
-
-        @Override
         protected void replaceStore() {
             database().sql("UPDATE quorate.store SET id = id - 1");
         }
@@ -74,32 +69,6 @@ class PostgresContractTest {
         @Override
         Database database() {
             return database;
-        }
-    }
-
-    @Nested
-    class Format1 extends OnPostgres {
-        private static Database database;
-
-        @BeforeAll
-        static void start() {
-            database = TestPostgres.shared().createDatabase();
-        }
-
-        @Override
-        Database database() {
-            return database;
-        }
-
-        @Override
-        protected int format() {
-            return 1;
-        }
-
-        @Override
-        protected SharedLog connect() {
-            database.createStore(1);
-            return super.connect();
         }
     }
 

@@ -22,8 +22,6 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables with a page that fails its checksum. */
 @Tag("slow")
@@ -40,8 +38,8 @@ class SalvageTest {
     private final Clients clients = new Clients();
 
     /** Stores 41 rows and a snapshot at each tenth, and damages the first page of a relation. */
-    private SharedLog damage(int format, String relation) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(fillAndStop(format, relation), "rw")) {
+    private SharedLog damage(String relation) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(fillAndStop(relation), "rw")) {
             file.seek(7000);
             file.writeLong(-1);
         }
@@ -50,8 +48,8 @@ class SalvageTest {
     }
 
     /** Returns the relation's file. */
-    private String fillAndStop(int format, String relation) {
-        database.createStore(format);
+    private String fillAndStop(String relation) {
+        database.createStore(2);
         SharedLog log = clients.open(database);
         String identity = Clients.identity(log);
         for (int row = 1; row <= 41; row++) {
@@ -81,10 +79,9 @@ class SalvageTest {
         assertThat(await(log.reread(rows.get(30))).rows()).hasSize(11);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void prunesAroundAnUnreadablePart(int format) throws IOException {
-        SharedLog log = damage(format, TOAST);
+    @Test
+    void prunesAroundAnUnreadablePart() throws IOException {
+        SharedLog log = damage(TOAST);
         assertThat(failure(Kind.UNUSABLE, log.part(10, 0))).contains("invalid page");
         pruneAllButTheDamage(log, 25);
         assertThat(database.sql("SELECT min(n) FROM quorate.log")).isEqualTo("25");
@@ -97,23 +94,22 @@ class SalvageTest {
     void truncatesTheLogIfPartsCannotBeListed() throws IOException {
         database.createStore(2);
         database.sql("INSERT INTO quorate.part SELECT 1, generate_series(1, 300), ''"); // they fill the first page
-        pruneAllButTheDamage(damage(2, "'quorate.part'"), 41);
+        pruneAllButTheDamage(damage("'quorate.part'"), 41);
         assertThat(database.sql("SELECT min(n) FROM quorate.log")).isEqualTo("30");
     }
 
     @Test
     void takesAMissingFileForCorruption() throws IOException {
-        Files.delete(Path.of(fillAndStop(2, TOAST)));
+        Files.delete(Path.of(fillAndStop(TOAST)));
         SERVER.start();
         SharedLog log = clients.open(database);
         assertThat(failure(Kind.UNUSABLE, log.part(10, 0))).contains("could not open file", "disk");
         assertThat(await(log.prune(Clients.identity(log), 41))).isEqualTo(Pruned.SOME);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void listsAndPrunesSnapshotsDespiteUnreadableRows(int format) throws IOException {
-        SharedLog log = damage(format, "'quorate.log'");
+    @Test
+    void listsAndPrunesSnapshotsDespiteUnreadableRows() throws IOException {
+        SharedLog log = damage("'quorate.log'");
         assertThat(failure(Kind.UNUSABLE, log.reread(Position.ORIGIN))).contains("invalid page");
         assertThat(await(log.catalog()).hasOrigin()).isFalse();
         pruneAllButTheDamage(log, 41);

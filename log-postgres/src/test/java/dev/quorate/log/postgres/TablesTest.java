@@ -28,7 +28,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables that an administrator rewrites, renames, copies or restricts. */
@@ -59,9 +58,9 @@ class TablesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, read committed", "1, serializable", "2, read committed", "2, serializable"})
-    void retriesEachCallThatWaitedForARewrite(int format, String isolation) throws SQLException {
-        database.createStore(format);
+    @ValueSource(strings = {"read committed", "serializable"})
+    void retriesEachCallThatWaitedForARewrite(String isolation) throws SQLException {
+        database.createStore(2);
         database.sql("ALTER ROLE CURRENT_USER SET default_transaction_isolation = '" + isolation + "'");
         SharedLog log = clients.open(database);
         String identity = await(append(log)).server().identity();
@@ -84,10 +83,9 @@ class TablesTest {
         assertThat(duringARewrite("store", "true", read).head()).isEqualTo(3);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void rejectsARenamedSchemaUntilItsRoutinesFollow(int format) {
-        database.createStore(format);
+    @Test
+    void rejectsARenamedSchemaUntilItsRoutinesFollow() {
+        database.createStore(2);
         Path dump = server.dump(database);
         SharedLog live = clients.open(database);
         await(append(live));
@@ -120,10 +118,9 @@ class TablesTest {
         assertThat(List.of(head(live), head(kept))).containsExactly(0L, 2L);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void namesRowLevelSecurityUnlessAPolicyShowsAllRows(int format) {
-        database.createStore(format);
+    @Test
+    void namesRowLevelSecurityUnlessAPolicyShowsAllRows() {
+        database.createStore(2);
         SharedLog log = clients.open(database);
         await(log.putPart(identity(log), 1, 0, DATA));
         for (String table : List.of("store", "log", "durable", "snapshot", "part")) {

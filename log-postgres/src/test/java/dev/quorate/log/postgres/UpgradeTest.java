@@ -4,6 +4,7 @@ package dev.quorate.log.postgres;
 import static dev.quorate.log.postgres.Clients.DATA;
 import static dev.quorate.log.postgres.Clients.append;
 import static dev.quorate.log.postgres.Clients.identity;
+import static dev.quorate.raft.spi.contract.SharedLogContract.assertAllCallsFail;
 import static dev.quorate.raft.spi.contract.SharedLogContract.await;
 import static dev.quorate.raft.spi.contract.SharedLogContract.failure;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,10 +27,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The file that upgrades a store to format 2. */
+/** The upgrade of a store to format 2, by a client or by hand. */
 @Tag("slow")
 class UpgradeTest {
     private static final String UPGRADE = Schema.script("upgrade-2.sql");
+    private static final int STAMPED = DATA.length() + Long.BYTES;
     private static final String ROUTINES = " FROM pg_proc WHERE pronamespace = to_regnamespace('quorate')";
     private static final String BODIES = "SELECT md5(string_agg(prosrc, '' ORDER BY oid))" + ROUTINES;
 
@@ -39,7 +41,7 @@ class UpgradeTest {
     @AutoClose
     private final Clients clients = new Clients();
 
-    /** Runs a statement as release 0.0.8 sends it, with # for the store's ID. Returns its SQLSTATE. */
+    /** Runs a statement as a client of format 1 sends it, with # for the store's ID. Returns its SQLSTATE. */
     private String oldCall(String sql) {
         try (Connection connection = database.connect()) {
             new Session(connection).execute(sql.replace("#", database.sql("SELECT id FROM quorate.store")));
@@ -50,7 +52,7 @@ class UpgradeTest {
     }
 
     @Test
-    void rejectsEveryCallOfTheFormerRelease() {
+    void rejectsEveryCallOfFormat1() {
         String identity = identity(clients.open(database));
         List<String> calls = List.of(
                 "SELECT quorate.state_v1(0)",
@@ -66,51 +68,8 @@ class UpgradeTest {
         assertThat(calls).map(sql -> oldCall(sql.replace("@", identity))).containsOnly("QS003");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"read committed", "serializable"})
-    void rejectsAppendsThatWaitedForItsLock(String isolation) throws SQLException {
-        database.createStore(1);
-        database.sql("ALTER ROLE CURRENT_USER SET default_transaction_isolation = '" + isolation + "'");
-        SharedLog log = clients.open(database);
-        String identity = await(append(log)).server().identity();
-        try (Connection connection = database.connect()) {
-            Session migration = new Session(connection);
-            migration.execute("BEGIN;" + UPGRADE);
-            String sql = "SELECT current_setting('enable_seqscan') || ' ' || current_setting('synchronous_commit')";
-            String settings = migration.query(sql, row -> row.getString(1));
-            assertThat(settings).isEqualTo("on on");
-            CompletableFuture<String> old = CompletableFuture.supplyAsync(
-                    () -> oldCall("CALL quorate.append_v1(#, 0, '', '" + identity + "', 1, '')"),
-                    body -> Lane.thread("old", body).start());
-            CompletableFuture<Tail> waiting = append(log);
-            database.await(Clients.WAITERS + 2);
-            migration.execute("COMMIT");
-
-            assertThat(await(old)).isEqualTo("QS003");
-            assertThat(await(waiting).appended()).isZero();
-            assertThat(await(waiting).server().format()).isEqualTo(2);
-        }
-        assertThat(await(append(log)).appended()).isEqualTo(2);
-    }
-
     @Test
-    void letsAnAppendFinishWhoseRowPrecedesIt() throws SQLException {
-        database.createStore(1);
-        SharedLog log = clients.open(database);
-        try (Connection connection = database.connect()) {
-            Session blocker = new Session(connection);
-            blocker.execute("BEGIN; LOCK quorate.durable IN SHARE MODE");
-            CompletableFuture<Tail> inFlight = append(log);
-            database.await(Clients.WAITERS + 1);
-            blocker.execute(UPGRADE + "COMMIT");
-
-            assertThat(await(inFlight).server().format()).isEqualTo(1);
-        }
-        assertThat(await(append(log)).rows()).map(row -> row.data().length()).containsExactly(4, 12);
-    }
-
-    @Test
-    void keepsTheGrantsAndLetsAnEarlierDumpBeRestored() {
+    void isLeftToTheOwnerAndKeepsTheGrants() {
         String role = server.createRole();
         database.createStore(1);
         database.sql("""
@@ -119,18 +78,77 @@ class UpgradeTest {
                 GRANT EXECUTE ON ALL ROUTINES IN SCHEMA quorate TO #""".replace("#", role));
         String grants = "SELECT array_agg((oid, proowner, proacl) ORDER BY oid)" + ROUTINES;
         String before = database.sql(grants);
-        SharedLog log = clients.open(database.as(role));
+        SharedLog log = clients.of(database.as(role).url());
         Path dump = server.dump(database);
-        assertThatThrownBy(database.as(role)::upgradeStore).hasMessageContaining("permission denied");
+        assertThat(failure(Kind.REJECTED, log.open())).contains("has format 1", "schema's owner", "upgrade-2.sql").doesNotContain("CREATE");
 
         server.psql(database.as("postgres"), UPGRADE.replace("\n", "\r\n"));
         assertThat(database.sql(grants)).isEqualTo(before);
-        assertThat(await(append(log)).server().format()).isEqualTo(2);
+        await(log.open());
+        String identity = await(append(log)).server().identity();
 
         server.restore(dump, database, "--clean", "--single-transaction");
-        assertThat(await(append(log)).rows()).map(SharedLog.Row::data).containsExactly(DATA);
+        assertAllCallsFail(Kind.REJECTED, log, identity);
+        assertThat(failure(Kind.REJECTED, log.read(Position.ORIGIN))).contains("has format 1", "upgrade-2.sql");
         database.upgradeStore();
-        assertThat(await(append(log)).server().format()).isEqualTo(2);
+        assertThat(await(append(log)).appended()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read committed", "serializable"})
+    void isRunByClientsThatOpenTheStoreAtOnce(String isolation) throws SQLException {
+        database.createStore(1);
+        database.sql("ALTER ROLE CURRENT_USER SET default_transaction_isolation = '" + isolation + "'");
+        SharedLog log = clients.of(database.url());
+        try (Connection connection = database.connect()) {
+            Session other = new Session(connection);
+            other.execute("BEGIN;" + UPGRADE);
+            String sql = "SELECT current_setting('enable_seqscan') || ' ' || current_setting('synchronous_commit')";
+            String settings = other.query(sql, row -> row.getString(1));
+            assertThat(settings).as("the settings for the rest of a migration").isEqualTo("on on");
+            CompletableFuture<Long> opening = log.open();
+            database.await(Clients.WAITERS + 1);
+            other.execute("COMMIT");
+            await(opening);
+        }
+        assertThat(await(append(log)).rows()).map(row -> row.data().length()).containsExactly(STAMPED);
+    }
+
+    @Test
+    void isRunAgainWhenARestoreBringsBackFormat1() {
+        database.createStore(1);
+        Path dump = server.dump(database);
+        SharedLog log = clients.open(database);
+        SharedLog idle = clients.open(database);
+        Runnable restoreData = () -> database.sql("UPDATE quorate.store SET format = 1");
+        Runnable restoreAll = () -> server.restore(dump, database, "--clean", "--single-transaction");
+        for (Runnable restore : List.of(restoreAll, restoreData)) {
+            String before = identity(log);
+            restore.run();
+
+            Tail refused = await(log.append(before, Position.ORIGIN, DATA, false));
+            assertThat(refused.appended()).isZero();
+            assertThat(refused.server().identity()).isNotEqualTo(before).isEqualTo(identity(idle));
+            assertThat(await(append(idle)).rows())
+                    .isNotEmpty()
+                    .allMatch(row -> row.data().length() == STAMPED);
+        }
+    }
+
+    @Test
+    void waitsForTheEndOfARestore() {
+        database.createStore(1);
+        Path dump = server.dump(database);
+        SharedLog log = clients.open(database);
+        String before = identity(log);
+        database.sql("DROP SCHEMA quorate CASCADE");
+        for (String section : List.of("pre-data", "data")) {
+            server.restore(dump, database, "--section=" + section);
+            assertAllCallsFail(Kind.UNUSABLE, log, before);
+        }
+        assertThat(database.sql("SELECT format FROM quorate.store")).isEqualTo("1");
+        server.restore(dump, database, "--section=post-data");
+        assertThat(await(append(log)).rows()).map(row -> row.data().length()).containsExactly(STAMPED);
     }
 
     @ParameterizedTest
@@ -164,19 +182,5 @@ class UpgradeTest {
                 .contains("routines of format 1", "upgrade-2.sql");
         database.upgradeStore();
         assertThat(await(append(log)).appended()).isEqualTo(1);
-    }
-
-    @Test
-    void isNotRunByAnInstanceThatLosesTheRaceToCreateTheStore() throws SQLException {
-        SharedLog log = clients.of(database.url());
-        try (Connection connection = database.connect()) {
-            Session winner = new Session(connection);
-            winner.execute("BEGIN;" + Schema.script("schema.sql"));
-            CompletableFuture<Long> opening = log.open();
-            database.await(Clients.WAITERS + 1);
-            winner.execute("COMMIT");
-            await(opening);
-        }
-        assertThat(await(append(log)).server().format()).isEqualTo(1);
     }
 }

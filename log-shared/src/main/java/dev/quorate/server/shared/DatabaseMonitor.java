@@ -37,8 +37,6 @@ public final class DatabaseMonitor {
     private final Clock clock;
     private final Metrics.Counter losses;
     private volatile @Nullable Condition condition; // null while it is unknown
-    private int loggedFormat;
-    private boolean loggedOutdated;
     private boolean loggedTimeline;
     private long countedLosses;
     private long dueNanos;
@@ -74,9 +72,7 @@ public final class DatabaseMonitor {
         metrics.gauge(
                 "quorate_database_format",
                 "Format of the store's tables; 0 if unknown.",
-                () -> contact.get().format());
-        metrics.gauge("quorate_database_outdated_instances", "Present instances that read only format 1.", () ->
-                (double) contact.get().outdatedInstances());
+                () -> contact.get().up() ? SharedLog.FORMAT : 0);
     }
 
     private double probed(ToDoubleFunction<Condition> figure) {
@@ -98,7 +94,6 @@ public final class DatabaseMonitor {
         Contact now = contact.get();
         losses.add((double) (now.losses() - countedLosses));
         countedLosses = now.losses();
-        logFormat(now.format(), now.outdatedInstances() > 0);
         if (!now.up()) { // another server may answer next
             condition = null;
             dueNanos = clock.monotonicNanos();
@@ -131,23 +126,5 @@ public final class DatabaseMonitor {
                     + COPIES_MAX + " times the size of the store"));
         }
         return found;
-    }
-
-    private void logFormat(int format, boolean outdated) {
-        if (format == 0) {
-            return;
-        }
-        if (format == 1 && (loggedFormat != 1 || outdated != loggedOutdated)) {
-            LOG.atWarn()
-                    .addKeyValue("notice", ProblemCode.databaseFormatNotice(outdated))
-                    .log(
-                            loggedFormat > 1
-                                    ? "a restore has returned the store to format 1, so its term stays lower than before until it is upgraded again"
-                                    : "the store has an old format");
-        } else if (format > 1 && loggedFormat == 1) {
-            LOG.info("the store was upgraded to format 2");
-        }
-        loggedFormat = format;
-        loggedOutdated = outdated;
     }
 }

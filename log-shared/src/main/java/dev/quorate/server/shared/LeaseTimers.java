@@ -145,7 +145,7 @@ final class LeaseTimers {
         return commands;
     }
 
-    boolean appended(long stalledNanos, boolean grace, boolean leads) {
+    boolean appended(long stalledNanos, boolean leads) {
         if (stalledNanos > 0 || !leads) {
             discard(); // the lessor returns overdue leases again
         }
@@ -157,12 +157,6 @@ final class LeaseTimers {
             long now = clock.monotonicNanos();
             markNanos += Math.min(stalledNanos, now - markNanos);
             lessor.extend(now, Math.min(stalledNanos, now - caughtUpNanos));
-        }
-        if (grace && lessor.size() > 0) {
-            giveGrace();
-            if (leads) {
-                warn(stalledNanos);
-            }
         }
         due.addAll(probed);
         probed.clear();

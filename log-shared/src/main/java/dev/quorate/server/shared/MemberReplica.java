@@ -197,7 +197,7 @@ final class MemberReplica implements Replica {
     }
 
     @Override
-    public boolean appended(long stalledNanos, boolean grace, boolean leads) {
-        return leases.appended(stalledNanos, grace, leads);
+    public boolean appended(long stalledNanos, boolean leads) {
+        return leases.appended(stalledNanos, leads);
     }
 }

@@ -19,7 +19,7 @@ class DatabaseMonitorTest implements Clock {
 
     private final CountedMetrics metrics = new CountedMetrics();
     private long now;
-    private Contact contact = new Contact(true, 0, 0, 2, 0);
+    private Contact contact = new Contact(true, 0, 0);
     private CompletableFuture<Condition> answer =
             CompletableFuture.completedFuture(new Condition(2L << 30, false, true, false, ""));
     private final DatabaseMonitor monitor = new DatabaseMonitor(
@@ -73,11 +73,11 @@ class DatabaseMonitorTest implements Clock {
     void probesAgainAfterAnOutageAndCountsALossOnce() {
         assertThat(codes()).isNotEmpty();
         now = 20 * SECOND;
-        contact = new Contact(false, 0, 1, 2, 0);
+        contact = new Contact(false, 0, 1);
         assertThat(codes()).isEmpty();
         assertThat(metrics.value("quorate_database_up")).isZero();
         answer = CompletableFuture.completedFuture(new Condition(5, true, false, false, ""));
-        contact = new Contact(true, now, 1, 2, 0);
+        contact = new Contact(true, now, 1);
         assertThat(codes()).isEmpty();
         assertThat(metrics.value("quorate_database_size_bytes")).isEqualTo(5);
         assertThat(metrics.value("quorate_database_losses_total")).isOne();

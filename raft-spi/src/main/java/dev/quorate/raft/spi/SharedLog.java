@@ -16,9 +16,9 @@ import org.apiguardian.api.API;
  * {@link Position#ORIGIN}. Calls return only durable rows. A row whose append was interrupted may become durable later,
  * at the latest together with a later row.
  *
- * <p>In a store of format 2, an append adds a stamp to its data: the server's clock under the log's lock, in
- * microseconds since 1970, as 8 bytes in big-endian order. The stamp is part of the row's data, and so of its link. An
- * operator can upgrade a store of format 1, and a restore can undo that. Clients follow both by themselves.
+ * <p>An append adds a stamp to its data: the server's clock under the log's lock, in microseconds since 1970, as 8
+ * bytes in big-endian order. The stamp is part of the row's data, and so of its link. A client upgrades a store of an
+ * earlier format wherever it meets one, also after a restore. Its rows have no stamp.
  *
  * <p>All methods are thread-safe and do not block. Each future completes within a bounded time, on a thread that its
  * callback may keep busy, and fails only with a {@link SharedLogException}. A call that has failed may still take
@@ -28,6 +28,9 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public interface SharedLog extends AutoCloseable {
+    /** The format of the store, and of all new rows. */
+    int FORMAT = 2;
+
     /** A row's number, and the hash that links it to all rows before it. */
     record Position(long row, Bytes link) {
         public static final Position ORIGIN = new Position(0, Bytes.EMPTY);
@@ -53,9 +56,8 @@ public interface SharedLog extends AutoCloseable {
      *
      * @param identity changes with every restart, failover, restore, clone and upgrade
      * @param clockMicros the server's clock, since 1970. If the call has stamped a row, it is that stamp
-     * @param format of the store: 1 or 2. It is constant for one identity, so a check of the identity covers it
      */
-    record Server(String identity, long clockMicros, int format) {}
+    record Server(String identity, long clockMicros) {}
 
     /** What the log has at the caller's position. A hole between the first and the last row fails the call. */
     enum Match {

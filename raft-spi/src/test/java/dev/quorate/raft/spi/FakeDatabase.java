@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #connect} complete at once. A simulation calls the statements itself, each of which is atomic.
  */
 public final class FakeDatabase implements LogDatabase {
-    private static final int NEW_FORMAT = 2;
     private static final int MAX_ROWS = 64;
     private static final int MAX_BYTES = 4 << 20;
 
@@ -40,7 +39,7 @@ public final class FakeDatabase implements LogDatabase {
         /** 0 if the store's row is missing. */
         public long storeId;
 
-        public int format = NEW_FORMAT;
+        public int format = SharedLog.FORMAT;
         public long durable;
         public final TreeMap<Long, Row> rows = new TreeMap<>();
         /** The published snapshots by their rows. */
@@ -94,12 +93,7 @@ public final class FakeDatabase implements LogDatabase {
     }
 
     public FakeDatabase(long storeId, LongSupplier clockMicros) {
-        this(storeId, clockMicros, NEW_FORMAT);
-    }
-
-    public FakeDatabase(long storeId, LongSupplier clockMicros, int format) {
         this(clockMicros, new AtomicLong());
-        tables.format = format;
         tables.storeId = storeId;
         tables.rows.put(0L, new Row(Position.ORIGIN, Bytes.EMPTY));
     }
@@ -132,14 +126,6 @@ public final class FakeDatabase implements LogDatabase {
         identity = "server-" + identities.incrementAndGet();
     }
 
-    /** Gives a store of format 1 the format 2 and a new identity. An append that has inserted its row may still end. */
-    public synchronized void upgrade() {
-        if (tables.format == 1) {
-            tables.format = 2;
-            identity = "server-" + identities.incrementAndGet();
-        }
-    }
-
     public synchronized Tables backup() {
         return tables.copy();
     }
@@ -149,11 +135,8 @@ public final class FakeDatabase implements LogDatabase {
         restart();
     }
 
-    /** Restores without a change of the identity, as a resumed memory snapshot does, unless the format changes. */
+    /** Restores without a change of the identity, as a resumed memory snapshot does. */
     public synchronized void rewind(Tables backup) {
-        if (backup.format != tables.format) {
-            identity = "server-" + identities.incrementAndGet();
-        }
         tables = backup.copy();
     }
 
@@ -174,7 +157,7 @@ public final class FakeDatabase implements LogDatabase {
     }
 
     public synchronized Server server() {
-        return new Server(identity, clockMicros.getAsLong(), tables.format);
+        return new Server(identity, clockMicros.getAsLong());
     }
 
     /** Runs a statement after the checks that each call makes. */
@@ -229,9 +212,6 @@ public final class FakeDatabase implements LogDatabase {
 
     /** Returns what this server stores for the data of an append. */
     public static Bytes stored(Bytes data, Server server) {
-        if (server.format() == 1) {
-            return data;
-        }
         ByteBuffer row = ByteBuffer.allocate(data.length() + Long.BYTES);
         return Bytes.wrap(row.put(data.toArray()).putLong(server.clockMicros()).array());
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 class FakeDatabaseTest extends SharedLogContract {
     private final AtomicLong clock = new AtomicLong(1_700_000_000_000_000L);
-    private final FakeDatabase database = new FakeDatabase(7, clock::incrementAndGet, format());
+    private final FakeDatabase database = new FakeDatabase(7, clock::incrementAndGet);
 
     @Override
     protected SharedLog connect() {
@@ -28,11 +28,6 @@ class FakeDatabaseTest extends SharedLogContract {
     @Override
     protected void deletePart(long snapshotId, int number) {
         Objects.requireNonNull(database.tables().parts.get(snapshotId)).remove(number);
-    }
-
-    @Override
-    protected void upgrade() {
-        database.upgrade();
     }
 
     @Override

@@ -56,8 +56,7 @@ final class SharedClients {
         final long nanos = world.nanos();
         final long revision = highest;
         final int losses = world.database.losses;
-        final long term = world.database.primary.tables().format == 2 ? highestTerm : 0;
-        final int lossesInFormat1 = world.database.lossesInFormat1;
+        final long term = highestTerm;
         final State kept = lastKept();
         final SharedInstance instance;
         final boolean trustedDeposed;
@@ -96,12 +95,7 @@ final class SharedClients {
                         instance,
                         state,
                         revision);
-                world.require(
-                        header.raftTerm() >= term || lossesInFormat1 != world.database.lossesInFormat1,
-                        "terms rise, also after a loss",
-                        instance,
-                        header,
-                        term);
+                world.require(header.raftTerm() >= term, "terms rise, also after a loss", instance, header, term);
             }
             highestTerm = Math.max(highestTerm, header.raftTerm());
             return observe(state);
@@ -279,7 +273,7 @@ final class SharedClients {
                 });
     }
 
-    /** Only a loss in format 2 may lower the auth revision, because a jump keeps the logins. */
+    /** Only a loss may lower the auth revision, because a jump keeps the logins. */
     private void checkAuthRevision(SharedInstance instance) {
         Auth auth = instance.services().auth();
         if (changesUsers && !instance.writesWrongly && world.dice(2) == 0) {
@@ -288,13 +282,13 @@ final class SharedClients {
                     done -> {});
         }
         Request request = new Request(instance);
-        if (authLosses != request.losses && world.database.hadFormat2) {
+        if (authLosses != request.losses) {
             authLosses = request.losses;
             highestAuth = 0;
         }
         long least = highestAuth;
         instance.ask(auth.status(), status -> {
-            boolean mayFall = world.database.hadFormat2 && authLosses != world.database.losses;
+            boolean mayFall = authLosses != world.database.losses;
             if (!mayFall && request.losses >= authLosses && !world.excused.contains(ProblemCode.DATABASE_DIFFERS)) {
                 world.require(
                         status.authRevision() >= least || request.mayBeStale(),

@@ -236,7 +236,7 @@ final class SharedConnection implements SharedLog {
     /** The second step of an append. Returns false if the call fails. */
     private boolean mark(Call<Tail> call, String identity, Position row) {
         FakeDatabase server = call.server;
-        if (!database.stillRuns(server, identity) || !server.tables().has(row) || strikes()) {
+        if (!server.server().identity().equals(identity) || !server.tables().has(row) || strikes()) {
             call.fail(latency(), SharedDatabase.AWAY);
         } else if (!lacksStandby(server)) {
             server.markDurable(row.row());

@@ -242,7 +242,7 @@ final class SharedConsensusTest extends ConsensusContract implements Clock {
         }
 
         @Override
-        public boolean appended(long stalledNanos, boolean outage, boolean leads) {
+        public boolean appended(long stalledNanos, boolean leads) {
             return false;
         }
 

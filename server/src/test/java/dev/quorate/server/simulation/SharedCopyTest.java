@@ -7,17 +7,15 @@ import dev.quorate.api.model.Member;
 import dev.quorate.api.seed.TestSeed;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /** A copy of the database has the rows of the original's instances, but its member list must not lead to them. */
 @Tag("simulation")
 @Tag("slow")
 final class SharedCopyTest {
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void listsOnlyItsOwnInstancesAfterAReplayAndAfterASnapshot(int format) {
-        Staging staging = new Staging(format);
+    @Test
+    void listsOnlyItsOwnInstancesAfterAReplayAndAfterASnapshot() {
+        Staging staging = new Staging();
         staging.killAll();
         staging.database.switchTo(staging.database.primary.copy());
 
@@ -36,10 +34,9 @@ final class SharedCopyTest {
                 () -> staging.all(staging::listsAll));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void listsOnlyItselfWhenADumpIsRestoredUnderIt(int format) {
-        Staging staging = new Staging(format);
+    @Test
+    void listsOnlyItselfWhenADumpIsRestoredUnderIt() {
+        Staging staging = new Staging();
         staging.awaitSnapshots(1);
         var dump = staging.database.primary.backup();
         SharedInstance running = staging.join();
@@ -59,8 +56,8 @@ final class SharedCopyTest {
     private static final class Staging extends SharedScript {
         final List<Long> originals = ids();
 
-        Staging(int format) {
-            super(new SharedEpisodes(TestSeed.VALUE, format).world);
+        Staging() {
+            super(new SharedEpisodes(TestSeed.VALUE).world);
             world.pauseMillis = 10;
             world.pass(SharedSimulation.SECOND);
         }

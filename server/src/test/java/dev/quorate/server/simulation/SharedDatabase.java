@@ -6,8 +6,6 @@ import dev.quorate.raft.spi.FakeDatabase.Tables;
 import dev.quorate.raft.spi.SharedLog.Position;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.raft.spi.SharedLogException.Kind;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The database servers of a {@link SharedSimulation}, and their current faults. */
@@ -36,8 +34,6 @@ final class SharedDatabase {
     /** How often the primary may have lost rows. */
     int losses;
 
-    int lossesInFormat1;
-    boolean hadFormat2;
     /** Whether the current episode has given a cause to discard the history. */
     boolean mayRaise;
     /** Until this time, commits wait for the standby. */
@@ -47,35 +43,19 @@ final class SharedDatabase {
     long partStatements;
 
     private final SharedSimulation world;
-    private final Map<String, String> upgrades = new HashMap<>(); // the identities before and after
 
-    SharedDatabase(SharedSimulation world, int format) {
+    SharedDatabase(SharedSimulation world) {
         this.world = world;
-        primary = new FakeDatabase(STORE_ID, () -> clockOffsetMicros + world.nanos() / 1000, format);
-        mayRaise = format == 1;
-        hadFormat2 = format == 2;
+        primary = new FakeDatabase(STORE_ID, () -> clockOffsetMicros + world.nanos() / 1000);
     }
 
-    static Tables empty(int format) {
-        return new FakeDatabase(STORE_ID, () -> 0, format).backup();
+    static Tables empty() {
+        return new FakeDatabase(STORE_ID, () -> 0).backup();
     }
 
     /** Returns the steps of 10 microseconds since 2020. */
     long clockRevision() {
         return (primary.server().clockMicros() - 1_577_836_800_000_000L) / 10;
-    }
-
-    void upgrade() {
-        String before = primary.server().identity();
-        primary.upgrade();
-        upgrades.put(before, primary.server().identity());
-        hadFormat2 = true;
-    }
-
-    /** Returns whether a statement that began under an identity still runs. An upgrade ends none. */
-    boolean stillRuns(FakeDatabase server, String identity) {
-        String now = server.server().identity();
-        return now.equals(identity) || now.equals(upgrades.get(identity));
     }
 
     /** Lets all connections lead to another server. Returns the former one, which keeps its tables and identity. */
@@ -114,8 +94,7 @@ final class SharedDatabase {
 
     private void lost() {
         losses++;
-        lossesInFormat1 += primary.tables().format == 1 ? 1 : 0;
-        mayRaise |= primary.tables().format == 1 || !world.instances.isEmpty();
+        mayRaise |= !world.instances.isEmpty();
         world.instances.forEach(instance -> instance.connection.mayHaveSeenLoss = true);
     }
 

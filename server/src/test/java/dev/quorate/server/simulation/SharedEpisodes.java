@@ -67,36 +67,23 @@ final class SharedEpisodes extends SharedScript {
         JWTS,
         RELOADS,
         RELOADS_WITH_JWTS,
-        HINTS(2),
-        CROWD(2),
-        LOST_LOGIN(2),
-        RESTARTS(2),
-        ROLLOUT(2),
-        COLD_STARTS(2),
-        SLOW_HELLO(2),
-        UPGRADE(1),
-        EARLIER_DUMP(1),
-        RETURN_AFTER_A_STOP(2),
-        RETURN_TO_A_FROZEN_INSTANCE(2),
-        DISCARDED_HISTORY(2),
-        LATE_WITNESSES(2),
-        SLOW_DISPATCHER(2),
-        TRUNCATED_WITNESS(2),
-        TRUNCATION_ACROSS_A_RESTART(2),
-        SHORT_STALLS(2),
-        REPEATED_COLD_STARTS(2),
-        SPENT_GRACE(2);
-
-        /** The format with which it begins; 0 for either. */
-        final int format;
-
-        Episode() {
-            this(0);
-        }
-
-        Episode(int format) {
-            this.format = format;
-        }
+        HINTS,
+        CROWD,
+        LOST_LOGIN,
+        RESTARTS,
+        ROLLOUT,
+        COLD_STARTS,
+        SLOW_HELLO,
+        RETURN_AFTER_A_STOP,
+        RETURN_TO_A_FROZEN_INSTANCE,
+        DISCARDED_HISTORY,
+        LATE_WITNESSES,
+        SLOW_DISPATCHER,
+        TRUNCATED_WITNESS,
+        TRUNCATION_ACROSS_A_RESTART,
+        SHORT_STALLS,
+        REPEATED_COLD_STARTS,
+        SPENT_GRACE
     }
 
     private static final long DAY_MICROS = 86_400_000_000L;
@@ -108,11 +95,7 @@ final class SharedEpisodes extends SharedScript {
     private final SharedLogins logins = new SharedLogins(world);
 
     SharedEpisodes(long seed) {
-        this(seed, seed % 3 == 0 ? 1 : 2);
-    }
-
-    SharedEpisodes(long seed, int format) {
-        super(new SharedSimulation(seed, format));
+        super(new SharedSimulation(seed));
         load();
         replenish();
         awaitService();
@@ -136,9 +119,6 @@ final class SharedEpisodes extends SharedScript {
         world.episode = episode.name();
         database.hints = world.dice(4) > 0;
         world.pauseMillis = 40 << world.dice(3);
-        if (episode.format != 0) {
-            useFormat(episode.format);
-        }
         passUpTo(4);
         switch (episode) {
             case TURMOIL -> turmoil(false);
@@ -183,8 +163,6 @@ final class SharedEpisodes extends SharedScript {
             case ROLLOUT -> restarts.rollOut();
             case COLD_STARTS -> restarts.startCold();
             case SLOW_HELLO -> restarts.delayHello();
-            case UPGRADE -> restarts.upgrade();
-            case EARLIER_DUMP -> restores.restoreEarlierFormat();
             case RETURN_AFTER_A_STOP -> restores.returnAfterStop();
             case RETURN_TO_A_FROZEN_INSTANCE -> restores.returnToFrozenInstance();
             case DISCARDED_HISTORY -> restores.discardHistory();
@@ -267,7 +245,7 @@ final class SharedEpisodes extends SharedScript {
                 "one instance does the chores");
         world.excused.clear();
         world.clients.endEpisode();
-        database.mayRaise = tables().format == 1;
+        database.mayRaise = false;
     }
 
     private void disturbInstance() {
@@ -317,9 +295,7 @@ final class SharedEpisodes extends SharedScript {
     }
 
     private void administer() {
-        if (world.dice(3) == 0) {
-            database.upgrade();
-        } else if (world.dice(3) == 0 && !world.serving().isEmpty()) {
+        if (world.dice(4) == 0 && !world.serving().isEmpty()) {
             var _ = world.clients.discardHistory(world.oneOf(world.serving()));
         }
     }
@@ -410,7 +386,7 @@ final class SharedEpisodes extends SharedScript {
     }
 
     private void restoreWithoutWitness() {
-        Tables backup = world.dice(3) == 0 ? SharedDatabase.empty(tables().format) : database.primary.backup();
+        Tables backup = world.dice(3) == 0 ? SharedDatabase.empty() : database.primary.backup();
         for (int round = 0; round < 2; round++) {
             world.get(put(any()));
             passUpTo(8);
@@ -576,8 +552,7 @@ final class SharedEpisodes extends SharedScript {
         database.heal();
         awaitService();
         world.require(
-                world.get(put(witness)).header().revision() > lost + (tables().format == 1 ? 1000 : 2),
-                "a witness raises the revision above its own");
+                world.get(put(witness)).header().revision() > lost + 2, "a witness raises the revision above its own");
         database.clockOffsetMicros += wrongClock ? 1000 * DAY_MICROS : 0;
     }
 
@@ -610,12 +585,9 @@ final class SharedEpisodes extends SharedScript {
         database.rewind(backup);
         database.heal();
         awaitService();
-        if (tables().format == 1) {
-            world.require(all(one -> one.state.revision > lost), "a witness raises the revision above its own");
-        } else {
-            world.require(raises() == raises, "an instance that never served is no witness");
-            restarts.requireWatchable();
-        }
+
+        world.require(raises() == raises, "an instance that never served is no witness");
+        restarts.requireWatchable();
     }
 
     /** An instance sleeps until its rows are truncated. That is no loss, and nobody waits for it. */

@@ -137,7 +137,6 @@ final class SharedHistory {
     private void checkSkip(State state) {
         SharedDatabase database = world.database;
         world.tally.count(state.jump ? SharedEvent.JUMP : SharedEvent.RAISE);
-        world.require(!state.jump || database.hadFormat2, "format 1 has no jumps", state);
         world.require(state.jump || database.mayRaise, "only a witness or an operator discards the history", state);
         world.require(
                 !state.jump || !world.promised || state.revision <= database.clockRevision() + LEAD_MAX,

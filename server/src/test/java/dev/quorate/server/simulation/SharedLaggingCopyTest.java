@@ -34,7 +34,7 @@ final class SharedLaggingCopyTest {
     private static final Bytes KEY = Bytes.utf8("k-watched");
     private static final WatchCreateRequest WATCH = WatchCreateRequest.of(KeyRange.single(KEY));
 
-    private final SharedSimulation world = new SharedEpisodes(TestSeed.VALUE, 2).world;
+    private final SharedSimulation world = new SharedEpisodes(TestSeed.VALUE).world;
     private SharedInstance lagging;
     private Auth elsewhere;
     private Services ops;

@@ -38,7 +38,7 @@ final class SharedLastCopyTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void savesTheLastCopyAndNothingElse(boolean signed) {
-        Operator operator = new Operator(new SharedEpisodes(TestSeed.VALUE, 2).world, signed);
+        Operator operator = new Operator(new SharedEpisodes(TestSeed.VALUE).world, signed);
         for (int round = 0; round < 6; round++) {
             operator.liveThroughAnOutage(round % 3);
         }
@@ -48,25 +48,25 @@ final class SharedLastCopyTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void acceptsNoPasswordWhileTheLogIsReplayed(boolean signed) {
-        Operator operator = new Operator(new SharedEpisodes(TestSeed.VALUE, 2).world, signed);
+        Operator operator = new Operator(new SharedEpisodes(TestSeed.VALUE).world, signed);
         assertThat(operator.interruptAReload()).isFalse();
     }
 
     @Test
     void savesTheLastCopyIfAReloadIsStuckBeforeTheInstallation() {
-        Operator operator = new Operator(new SharedEpisodes(TestSeed.VALUE, 2).world, false);
+        Operator operator = new Operator(new SharedEpisodes(TestSeed.VALUE).world, false);
         operator.interruptADownload();
         assertThat(operator.tokens).hasSize(1);
     }
 
     @Test
     void endsTheWaitForASnapshotOnlyIfTheDatabaseHoldsUpTheReload() {
-        new Operator(new SharedEpisodes(TestSeed.VALUE, 2).world, false).saveDuringALongReload();
+        new Operator(new SharedEpisodes(TestSeed.VALUE).world, false).saveDuringALongReload();
     }
 
     @Test
     void pacesAClientThatAlternatesWithAHealthyInstance() {
-        Operator operator = new Operator(new SharedEpisodes(TestSeed.VALUE, 2).world, false);
+        Operator operator = new Operator(new SharedEpisodes(TestSeed.VALUE).world, false);
         assertThat(operator.alternateForFiveSeconds()).isBetween(2, 8);
     }
 

@@ -195,25 +195,6 @@ final class SharedRestarts extends SharedScript {
         });
     }
 
-    /** Instances that start afterwards replay rows of both formats, among them a cold start in format 1. */
-    void upgrade() {
-        long jumps = jumps();
-        long raises = raises();
-        stopAll();
-        passUpTo(20);
-        replenish();
-        awaitService();
-        world.require(jumps() == jumps && raises() == raises, "a cold start in format 1 skips no revision");
-        requireHarmless(() -> {
-            world.instances.forEach(one -> one.ask(put(one), done -> {}));
-            world.pass(world.dice(6) * MILLI);
-            requireJump("a new identity causes a jump", database::upgrade);
-            join().stop();
-            database.upgrade();
-            requireJump("a new identity causes a jump", this::restartOrSwitchOver);
-        });
-    }
-
     /** An instance sleeps through a restart and a truncation. After a compaction, it cannot rule out a loss. */
     void truncateSleeper() {
         keepHistory();

@@ -11,9 +11,7 @@ import dev.quorate.server.simulation.SharedHistory.State;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Episodes in which a store of format 2 goes back in time. {@link SharedClients} checks that revisions and terms rise.
- */
+/** Episodes in which a store goes back in time. {@link SharedClients} checks that revisions and terms rise. */
 final class SharedRestores extends SharedScript {
     SharedRestores(SharedSimulation world) {
         super(world);
@@ -167,26 +165,5 @@ final class SharedRestores extends SharedScript {
         if (!compacted) {
             requireEnded(watchers, "a witnessed loss ends all watches");
         }
-    }
-
-    /** A dump from before the upgrade brings format 1 back, and the upgrade can be repeated. */
-    void restoreEarlierFormat() {
-        Tables dump = database.primary.backup();
-        useFormat(2);
-        awaitSnapshots(world.dice(2));
-        List<SharedWatcher> watchers = watchEverywhere();
-        if (world.dice(3) == 0) {
-            killAll();
-        }
-        database.restore(dump);
-        writeOnNewInstances();
-        requireEnded(watchers, "a restore of format 1 ends all watches");
-        watchers = watchEverywhere();
-        database.primary.restart();
-        awaitService();
-        requireEnded(watchers, "a restart in format 1 ends all watches");
-        awaitSnapshots(world.dice(2));
-        join().stop();
-        useFormat(1 + world.dice(2));
     }
 }

@@ -135,19 +135,6 @@ abstract class SharedScript {
                 () -> tables().rows.firstKey() > row);
     }
 
-    /** Upgrades the store, or restores an empty one of format 1, unless it has this format. */
-    final void useFormat(int format) {
-        if (tables().format != format) {
-            if (format == 2) {
-                database.upgrade();
-            } else {
-                database.restore(SharedDatabase.empty(1));
-            }
-            awaitService();
-            world.pass(SECOND);
-        }
-    }
-
     /** Returns a state that no compaction will pass, unless the episode makes one. */
     final State keepHistory() {
         world.clients.compacts = false;

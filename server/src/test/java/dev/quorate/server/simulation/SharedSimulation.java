@@ -66,10 +66,10 @@ final class SharedSimulation implements Rules, Chance {
     private long started;
     private long trace;
 
-    SharedSimulation(long seed, int format) {
+    SharedSimulation(long seed) {
         random = new SplittableRandom(seed);
         options = new LogOptions(2000L << dice(5), 512 << dice(4));
-        database = new SharedDatabase(this, format);
+        database = new SharedDatabase(this);
         size = 2 + dice(3);
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class SharedSimulationTest {
     @Test
     void findsNoViolationWithOneSeed() {
-        SharedEpisodes episodes = new SharedEpisodes(TestSeed.VALUE, 2);
+        SharedEpisodes episodes = new SharedEpisodes(TestSeed.VALUE);
         episodes.play(SharedEpisodes.Episode.INTERRUPTED_WAIT);
         assertThat(episodes.world.tally.occurred()).contains(SharedEvent.WRITE, SharedEvent.JUMP);
     }
@@ -23,18 +23,9 @@ final class SharedSimulationTest {
     @EnumSource
     @Tag("slow")
     void keepsThePromiseIn(SharedEpisodes.Episode episode) {
-        SharedEpisodes episodes = new SharedEpisodes(TestSeed.VALUE, episode.format == 1 ? 1 : 2);
+        SharedEpisodes episodes = new SharedEpisodes(TestSeed.VALUE);
         episodes.play(episode);
         assertThat(episodes.world.tally.occurred()).contains(SharedEvent.WRITE);
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"TURMOIL_WITH_LOSSES", "OUTAGES", "WRONG_CLOCK", "STARTUP_ACROSS_A_LOSS", "JWTS"})
-    @Tag("slow")
-    void keepsTheRulesOfFormat1In(SharedEpisodes.Episode episode) {
-        SharedEpisodes episodes = new SharedEpisodes(TestSeed.VALUE, 1);
-        episodes.play(episode);
-        assertThat(episodes.world.tally.occurred()).contains(SharedEvent.WRITE, SharedEvent.RAISE);
     }
 
     @Test

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.Change;
 import dev.quorate.CompactedException;
-import dev.quorate.Hold;
 import dev.quorate.Quorate;
 import dev.quorate.log.postgres.TestPostgres;
 import dev.quorate.log.postgres.TestPostgres.Database;
@@ -18,7 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-/** Revisions, terms and watches of a store in PostgreSQL that is new, upgraded or restored. */
+/** Revisions, terms and watches of a store in PostgreSQL that is new or restored. */
 class PostgresRevisionsIT {
     private final TestPostgres postgres = TestPostgres.shared();
     private final Database database = postgres.createDatabase();
@@ -45,25 +44,6 @@ class PostgresRevisionsIT {
             store.watch("key", 1, changes::addAll);
 
             assertThat(take(changes).revision()).isEqualTo(first);
-        }
-    }
-
-    @Test
-    void keepsAWatchAndALockThroughTheUpgrade() throws InterruptedException {
-        database.createStore(1);
-        try (Quorate store = open();
-                Quorate other = open();
-                Hold hold = store.lock("job")) {
-            long before = store.put("key", "");
-            other.watch("key", before, changes::addAll);
-            assertThat(take(changes).revision()).isEqualTo(before);
-
-            database.upgradeStore();
-
-            long after = store.put("key", "");
-            assertThat(take(changes).revision()).isEqualTo(after).isGreaterThan(before + 1);
-            assertThat(other.tryLock("job", Duration.ZERO)).isEmpty();
-            assertThat(hold.isHeld()).isTrue();
         }
     }
 

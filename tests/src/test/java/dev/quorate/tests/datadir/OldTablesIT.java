@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.datadir;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,11 +30,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OldTablesIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void replaysEveryTypeOfItemAndCommand(boolean upgraded) throws IOException {
+    void replaysEveryTypeOfItemAndCommand(boolean owner) throws IOException {
         Database database = load("tables-2c91089e.sql.gz");
         assertThat(database.sql("SELECT count(*) FROM quorate.snapshot")).isEqualTo("0");
-        if (upgraded) {
+        if (!owner) {
+            String role = TestPostgres.shared().createRole();
+            database.sql(
+                    "GRANT USAGE ON SCHEMA quorate TO #; GRANT SELECT, INSERT, DELETE ON ALL TABLES IN SCHEMA quorate TO #"
+                            .replace("#", role));
+            var builder = EmbeddedMember.inMemory()
+                    .database(PostgresDatabase.of(database.as(role).url()));
+            assertThatThrownBy(() -> builder.start(Duration.ofMinutes(1))).hasMessageContainingAll("has format 1", "upgrade-2.sql");
             database.upgradeStore();
+            database = database.as(role);
         }
         try (EmbeddedMember member = EmbeddedMember.inMemory()
                 .database(PostgresDatabase.of(database.url()))

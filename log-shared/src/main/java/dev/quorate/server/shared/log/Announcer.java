@@ -8,8 +8,8 @@ import dev.quorate.server.shared.log.Replica.Urgency;
 import dev.quorate.server.shared.loop.Loop;
 
 /**
- * Decides when to notify other instances of a row that this one has appended in format 2. Each such hint makes every
- * instance query, so rows that are not urgent share one delayed hint. Confined to the loop.
+ * Decides when to notify other instances of a row that this one has appended. Each such hint makes every instance
+ * query, so rows that are not urgent share one delayed hint. Confined to the loop.
  */
 final class Announcer implements Replica.Observer {
     /** Leaves 10 of the promised 50 ms for the notification and the query. */
@@ -40,7 +40,7 @@ final class Announcer implements Replica.Observer {
 
     /** Returns whether renewals go without hints, whose cost would grow with the square of the instances. */
     boolean skipsRenewals() {
-        return fold.format().hasSelectiveHints() && fold.instances.size() >= CROWD;
+        return fold.instances.size() >= CROWD;
     }
 
     void begin(Row own, Batch batch) {

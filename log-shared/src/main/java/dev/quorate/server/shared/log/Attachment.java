@@ -28,10 +28,6 @@ final class Attachment {
         return server.identity();
     }
 
-    Format format() {
-        return new Format(server.format());
-    }
-
     void confirm(long row, long sentNanos, boolean hello) {
         confirmedRow = row;
         confirmedNanos = sentNanos;

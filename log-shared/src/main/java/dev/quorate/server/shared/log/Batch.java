@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLog.Row;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.raft.spi.SharedLogException.Kind;
@@ -22,12 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param stampMicros the database's clock at the append; 0 in format 1, and before the append
  */
 record Batch(long writer, long session, long sequence, Progress progress, List<Item> items, long stampMicros) {
-    static final int FORMAT_MAX = 2;
-
-    /**
-     * The sequence number of a {@link Hello}, from which later batches count. Release 0.0.8 counts from 0 instead, so
-     * even in format 1 the numbers show which instances support format 2.
-     */
+    /** The sequence number of a {@link Hello}, from which later batches count. Rows of format 1 may count from 0. */
     static final long FIRST_SEQUENCE = 1L << 48;
 
     static final String REPAIR =
@@ -117,9 +113,16 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
         return items.isEmpty() || items.get(0).type != Type.HELLO ? null : Hello.decode(items.get(0).data);
     }
 
-    Bytes encode(int format) {
+    Bytes encode() {
         ProtoWriter out = Fields.of(
-                format, writer, session, sequence, progress.row, progress.index, progress.sum, progress.clockMicros);
+                SharedLog.FORMAT,
+                writer,
+                session,
+                sequence,
+                progress.row,
+                progress.index,
+                progress.sum,
+                progress.clockMicros);
         for (Item item : items) {
             Fields.add(out, item.type.stored, item.term).bytesAlways(2, item.data);
         }
@@ -130,7 +133,7 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
     static Batch decode(Row row) {
         try {
             Bytes data = row.data();
-            boolean stamped = new Format((int) requireFormat(new Fields(data).number())).hasStamps();
+            boolean stamped = requireFormat(new Fields(data).number()) > 1;
             int end = Math.max(0, data.length() - (stamped ? Long.BYTES : 0));
             Fields in = new Fields(data.slice(0, end));
             var _ = in.number();
@@ -161,11 +164,11 @@ record Batch(long writer, long session, long sequence, Progress progress, List<I
     }
 
     static long requireFormat(long format) {
-        if (format < 1 || format > FORMAT_MAX) {
+        if (format < 1 || format > SharedLog.FORMAT) {
             throw new SharedLogException(
                     Kind.UNUSABLE,
                     "the log has data of format " + format + ", and this release reads only formats up to "
-                            + FORMAT_MAX,
+                            + SharedLog.FORMAT,
                     "upgrade this instance");
         }
         return format;

@@ -143,15 +143,8 @@ final class Fold {
     }
 
     /** Returns the format of the last row. */
-    Format format() {
-        return new Format(stampMicros == 0 ? 1 : 2);
-    }
-
-    /** Counts the present instances that read only format 1. */
-    long outdatedInstances() {
-        return instances.values().stream()
-                .filter(one -> one.sequence < Batch.FIRST_SEQUENCE)
-                .count();
+    int format() {
+        return stampMicros == 0 ? 1 : 2;
     }
 
     private void add(Bytes data, List<Entry> entries) {
@@ -170,7 +163,7 @@ final class Fold {
         }
         boolean changed = !hello.identity().equals(identities.peekLast());
         boolean raises = changed && (hello.raises() || !identities.isEmpty());
-        if (!format().hasJumps() && (raises || hello.floor() != 0)) {
+        if (format() == 1 && (raises || hello.floor() != 0)) {
             add(
                     LogCommand.RAISE.entry(revisionAt(batch.progress().clockMicros()), hello.floor(), raises ? 1 : 0),
                     entries);
@@ -233,7 +226,7 @@ final class Fold {
 
     Bytes encode() {
         ProtoWriter out = new ProtoWriter();
-        if (format().hasStamps()) {
+        if (format() > 1) {
             out.bytesAlways(2, Fields.of(stampMicros).toBytes());
         }
         Fields.add(out, position.row()).bytesAlways(2, position.link());

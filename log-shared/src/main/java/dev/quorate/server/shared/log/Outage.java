@@ -55,10 +55,8 @@ final class Outage {
         return unloggedNanos > 0;
     }
 
-    Batch.Item item(Format format) {
-        Bytes command = format.hasTimedOutages()
-                ? LogCommand.STALL.entry(TimeUnit.NANOSECONDS.toMillis(unloggedNanos))
-                : LogCommand.OUTAGE.entry();
+    Batch.Item item() {
+        Bytes command = LogCommand.STALL.entry(TimeUnit.NANOSECONDS.toMillis(unloggedNanos));
         return new Batch.Item(Batch.Type.COMMAND, 0, command);
     }
 

@@ -84,8 +84,7 @@ final class Participant implements SnapshotLoader.Host {
     private volatile List<Problem> problems = List.of();
 
     private Phase phase = new Phase.Loading(Unlogged.NONE);
-    private Attachment attachment = new Attachment(new Server("", 0, 0));
-    private String verifiedIdentity = ""; // of the last server that had the last applied row
+    private Attachment attachment = new Attachment(new Server("", 0));
     private CompletableFuture<Long> served = new CompletableFuture<>(); // the revision at which it next serves
     private boolean leaving;
     private boolean triedBypass; // since the last query
@@ -114,7 +113,7 @@ final class Participant implements SnapshotLoader.Host {
         status = new ConsensusStatus(self, 0, 0, 0, 0, 0);
         currentNanos = loop.now();
         outage = new Outage(currentNanos);
-        contact = new SharedConsensus.Contact(true, currentNanos, 0, 0, 0);
+        contact = new SharedConsensus.Contact(true, currentNanos, 0);
     }
 
     SharedConsensus.Contact contact() {
@@ -178,17 +177,12 @@ final class Participant implements SnapshotLoader.Host {
             waited(Math.max(1, Math.max(queries.waitedNanos(), appends.waitedNanos())));
         }
         problems = findProblems(now);
-        contact = new SharedConsensus.Contact(
-                trouble() == null,
-                currentNanos,
-                losses.count(),
-                isJoined() ? attachment.format().number() : 0,
-                fold.outdatedInstances());
+        contact = new SharedConsensus.Contact(trouble() == null, currentNanos, losses.count());
     }
 
     /** An instance that gets no hints polls, and needs none. */
     private boolean owesInterests() {
-        return attachment.format().hasSelectiveHints() && announcer.hasHeard() && interests.isDue(loop.now());
+        return announcer.hasHeard() && interests.isDue(loop.now());
     }
 
     private long row() {
@@ -361,7 +355,6 @@ final class Participant implements SnapshotLoader.Host {
         }
     }
 
-    /** An open batch may cross an upgrade. It never crosses a return to format 1, since that loses the own hello. */
     private List<Batch.Item> chores(boolean leaves) {
         List<Batch.Item> own = new ArrayList<>(presence.dueItems(currentNanos));
         if (leads()) { // the time before an outage counts only if it is logged first
@@ -369,7 +362,7 @@ final class Participant implements SnapshotLoader.Host {
                     .forEach(command -> own.add(new Batch.Item(Batch.Type.COMMAND, fold.term, command)));
         }
         if (outage.isUnlogged()) {
-            own.add(outage.item(attachment.format()));
+            own.add(outage.item());
         }
         if (appendDue && owesInterests()) {
             own.add(interests.item(loop.now()));
@@ -388,8 +381,12 @@ final class Participant implements SnapshotLoader.Host {
         } else {
             loader.requireQuota(fold.quotaWith(limits));
         }
-        boolean raises = !attachment.format().hasJumps() || phase.unlogged().compacts();
-        return new Batch.Hello(attachment.identity(), phase.unlogged().floor(), raises, limits, replica.memberRecord());
+        return new Batch.Hello(
+                attachment.identity(),
+                phase.unlogged().floor(),
+                phase.unlogged().compacts(),
+                limits,
+                replica.memberRecord());
     }
 
     private void append(long session, long sequence, List<Batch.Item> items) {
@@ -398,10 +395,8 @@ final class Participant implements SnapshotLoader.Host {
         outage.appending(sentNanos);
         var progress = new Batch.Progress(
                 known.row(), fold.index, replica.sumAt(fold.index).orElseThrow(), attachment.server.clockMicros());
-        Format format = attachment.format();
-        Bytes data = new Batch(self, session, sequence, progress, items, 0).encode(format.number());
-        boolean announces = session == 0 || (!format.hasSelectiveHints() && !items.isEmpty());
-        appends.await(log.append(attachment.identity(), known, data, announces), tail -> {
+        Bytes data = new Batch(self, session, sequence, progress, items, 0).encode();
+        appends.await(log.append(attachment.identity(), known, data, session == 0), tail -> {
             long tookNanos = outage.elapsedNanos(loop.now());
             boolean confirmed = meet(tail.server()) && tail.appended() != 0;
             if (confirmed) {
@@ -417,20 +412,19 @@ final class Participant implements SnapshotLoader.Host {
 
     private void appended(long tookNanos) {
         boolean late = tookNanos > Outage.MIN_NANOS;
-        boolean timed = attachment.format().hasTimedOutages();
         if (late) {
             // A new leader may not have seen the outage. If the leader has kept writing, only this instance was
             // disconnected.
             boolean leaderFailed = !outage.beganInTerm(fold.term) || presence.isLeaderSilent(loop.now());
             // A leader that a stall has deposed logs the outage, since its successor has measured only a part of it.
-            boolean deposed = timed && outage.beganAsLeader();
+            boolean deposed = outage.beganAsLeader();
             if (phase.isActive() && (leads() || deposed || (leaderFailed && appends.failure() != null))) {
                 outage.log(tookNanos);
             }
             presence.excuseAll(loop.now());
         }
         long stalledNanos = late || appends.failure() != null ? Math.max(1, tookNanos) : 0;
-        appendDue = phase.isActive() && replica.appended(stalledNanos, late && !timed, leads());
+        appendDue = phase.isActive() && replica.appended(stalledNanos, leads());
         outage.appended(fold.term, leads(), loop.now() + heartbeatNanos());
     }
 
@@ -443,10 +437,7 @@ final class Participant implements SnapshotLoader.Host {
         if (!attachment.identity().isEmpty()) {
             log.reconnect(); // other connections may lead to another server
             replaced.requireCurrent(answering.identity(), fold.identities);
-            LOG.warn(
-                    new Format(answering.format()).hasJumps()
-                            ? "the database was restarted, restored, replaced or upgraded, so the revision jumps"
-                            : "the database was restarted, restored or replaced, so the revision is raised and watches end as compacted");
+            LOG.warn("the database was restarted, restored, replaced or upgraded, so the revision jumps");
         }
         presence.excuseAll(loop.now());
         attach(answering);
@@ -481,7 +472,6 @@ final class Participant implements SnapshotLoader.Host {
                 reload(tail, true);
                 return false;
             }
-            verifiedIdentity = attachment.identity();
             fold(tail.rows().subList(applied, tail.rows().size()));
         }
         if (row() >= tail.head() && sentNanos - currentNanos > 0) {
@@ -510,8 +500,7 @@ final class Participant implements SnapshotLoader.Host {
             if (attachment.blocked) {
                 break;
             }
-            boolean observed = own && attachment.format().hasSelectiveHints();
-            if (observed || entries.size() >= APPLIED_ENTRIES_MAX) {
+            if (own || entries.size() >= APPLIED_ENTRIES_MAX) {
                 apply(entries, batches.subList(compared, next));
                 entries = new ArrayList<>();
                 compared = next;
@@ -523,8 +512,6 @@ final class Participant implements SnapshotLoader.Host {
             updatePhase();
             if (own) {
                 outbox.settle();
-            }
-            if (observed) {
                 announcer.begin(rows.get(next), batch);
                 replica.observeEntries(announcer);
                 apply(entries, List.of());
@@ -599,30 +586,21 @@ final class Participant implements SnapshotLoader.Host {
         }
     }
 
-    /** Format 1 compacts at each restart, so its snapshots do not show whether they continue the local state. */
     @Override
-    public void loading(Server answering, Position position) {
+    public void loading(Server answering) {
         meet(answering);
-        if (!attachment.format().hasJumps()
-                && (!verifiedIdentity.equals(attachment.identity()) || position.row() <= row())) {
-            suspect(replica.revision());
-            suspend(replica.revision());
-        }
-    }
-
-    private void suspect(long revision) {
-        if (ready.isDone()) {
-            losses.suspected(revision, loop.now());
-        }
     }
 
     @Override
     public void loaded(long formerRevision, boolean skippedCorrupt) {
         phase = new Phase.Joining(phase.unlogged());
-        verifiedIdentity = attachment.identity();
-        switch (attachment.format().hasJumps() ? replica.fateOf(formerRevision) : Replica.Fate.KEPT) {
+        switch (replica.fateOf(formerRevision)) {
             case LOST -> lose(formerRevision, "writes that this instance had applied up to");
-            case UNKNOWN -> suspect(formerRevision);
+            case UNKNOWN -> {
+                if (ready.isDone()) {
+                    losses.suspected(formerRevision, loop.now());
+                }
+            }
             case KEPT -> {}
         }
         if (skippedCorrupt) { // only the leader repairs, since instances would prune each other's uploads
@@ -641,9 +619,8 @@ final class Participant implements SnapshotLoader.Host {
     private void publishStatus(long applied) {
         ConsensusStatus before = status;
         long leader = phase.isActive() && trouble() == null ? fold.leader : 0;
-        // With jumps, the reported term must not fall while a reload replays rows of earlier terms.
-        long term =
-                phase.isActive() || !attachment.format().hasJumps() ? fold.term : Math.max(fold.term, before.term());
+        // The reported term must not fall while a reload replays rows of earlier terms.
+        long term = phase.isActive() ? fold.term : Math.max(fold.term, before.term());
         boolean changed = leader != before.leaderId() || term != before.term();
         if (changed || applied != before.appliedIndex()) {
             status = new ConsensusStatus(self, leader, term, applied, applied, applied);

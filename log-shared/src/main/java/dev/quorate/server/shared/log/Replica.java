@@ -83,7 +83,7 @@ public interface Replica {
         UNKNOWN
     }
 
-    /** Judges a revision by the snapshot that was just installed, in a store of format 2. */
+    /** Judges a revision by the snapshot that was just installed. */
     Fate fateOf(long revision);
 
     /**
@@ -113,7 +113,6 @@ public interface Replica {
      * Called when this instance's append has succeeded. Returns whether the leases need a further append.
      *
      * @param stalledNanos the time in which appends have failed or were overdue; usually 0
-     * @param grace whether all leases get a grace period at once, as after a long outage in format 1
      */
-    boolean appended(long stalledNanos, boolean grace, boolean leads);
+    boolean appended(long stalledNanos, boolean leads);
 }

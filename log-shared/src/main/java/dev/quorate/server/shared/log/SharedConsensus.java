@@ -138,10 +138,8 @@ public final class SharedConsensus implements Consensus {
      *
      * @param currentNanos all rows that were durable at this time are applied
      * @param losses how often the database has lost rows that the instance had applied
-     * @param format of the store; 0 while the instance has not joined it
-     * @param outdatedInstances the number of present instances that read only format 1
      */
-    public record Contact(boolean up, long currentNanos, long losses, int format, long outdatedInstances) {}
+    public record Contact(boolean up, long currentNanos, long losses) {}
 
     public Contact contact() {
         return participant.contact();

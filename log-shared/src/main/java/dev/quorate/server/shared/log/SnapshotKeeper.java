@@ -223,8 +223,7 @@ final class SnapshotKeeper {
     }
 
     private StoredSnapshot uploaded() {
-        Bytes manifest = new Manifest(logBytes, sizeBytes, written.link())
-                .encode(fold.format().number());
+        Bytes manifest = new Manifest(logBytes, sizeBytes, written.link()).encode(fold.format());
         return new StoredSnapshot(id, position, parts(), manifest);
     }
 

@@ -31,8 +31,8 @@ final class SnapshotLoader {
     private static final int IDLE_POLLS = 20;
 
     interface Host {
-        /** Called before the download of the state at a position. May throw a {@link SharedLogException}. */
-        void loading(Server server, Position position);
+        /** Called before the download of a state. May throw a {@link SharedLogException}. */
+        void loading(Server server);
 
         /** Called when a snapshot has replaced the state that had this revision. */
         void loaded(long formerRevision, boolean skippedCorrupt);
@@ -130,7 +130,7 @@ final class SnapshotLoader {
     }
 
     private void begin(Catalog catalog, Position position) {
-        host.loading(catalog.server(), position);
+        host.loading(catalog.server());
         replay = new Scrub(List.of(), position, installed ? fold.position.row() + 1 : 0);
     }
 

@@ -52,8 +52,7 @@ class StoredBytesTest {
                 };
         Batch batch = new Batch(9, 2, 3, PROGRESS, List.of(item), 0);
 
-        assertThat(batch.encode(1)).isEqualTo(hex("0801" + stored));
-        assertThat(batch.encode(2)).isEqualTo(hex("0802" + stored));
+        assertThat(batch.encode()).isEqualTo(hex("0802" + stored));
         assertThat(Batch.decode(row(hex("0801" + stored)))).isEqualTo(batch);
         assertThat(Batch.decode(row(hex("0802" + stored + "0000000000000102"))))
                 .isEqualTo(new Batch(9, 2, 3, PROGRESS, List.of(item), 258));
@@ -99,8 +98,7 @@ class StoredBytesTest {
         Fold restored = new Fold();
         restored.restore(stored);
         assertThat(restored.encode()).isEqualTo(stored);
-        assertThat(restored.outdatedInstances()).isOne();
-        assertThat(new Manifest(3, 4, Bytes.utf8("d")).encode(restored.format().number()))
+        assertThat(new Manifest(3, 4, Bytes.utf8("d")).encode(restored.format()))
                 .isEqualTo(hex("080" + format + "0803 0804 120164"));
     }
 }

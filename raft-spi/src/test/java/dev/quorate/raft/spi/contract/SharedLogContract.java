@@ -52,13 +52,6 @@ public abstract class SharedLogContract {
     /** Gives the store another ID. */
     protected abstract void replaceStore();
 
-    protected abstract void upgrade();
-
-    /** Returns the format with which the store begins. */
-    protected int format() {
-        return 2;
-    }
-
     protected boolean deliversHints() {
         return true;
     }
@@ -287,29 +280,6 @@ public abstract class SharedLogContract {
         assertThat(await(log.publish(identity, upload(4)))).isFalse();
         assertThat(prune(4)).isEqualTo(Pruned.ALL);
         assertThat(await(log.catalog()).snapshots()).map(StoredSnapshot::id).containsExactly(2L, 1L);
-    }
-
-    @Test
-    void followsAnUpgradeAndARestoreFromBeforeIt() {
-        assertThat(read(0).server().format()).isEqualTo(format());
-        append(1, DATA);
-        SharedLog idle = opened();
-        Runnable restore = backUp();
-        upgrade();
-        if (format() == 1) {
-            assertRefused(identity, positions.get(1), Match.PRESENT);
-            identity = read(0).server().identity();
-        }
-        append(1, DATA);
-        assertThat(await(idle.catalog()).server().format()).isEqualTo(2);
-        assertThat(read(1).rows().get(0).data().length()).isEqualTo(DATA.length() + Long.BYTES);
-
-        restore.run();
-        Tail refused = await(idle.append(identity, positions.remove(2), DATA, false));
-        assertThat(refused.match()).isEqualTo(Match.LOST);
-        assertThat(refused.server().format()).isEqualTo(format());
-        identity = refused.server().identity();
-        append(1, DATA);
     }
 
     @Test
