@@ -150,6 +150,27 @@ class OldDataDirIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"h2", "rocksdb", "bbolt", "snapshot.db", "backups"})
+    void opensWhatTheLatestReleaseHasStored(String stored) throws IOException, InterruptedException {
+        Path file = work.resolve(stored.equals("snapshot.db") || stored.equals("backups") ? stored : "data");
+        unpack("release-d86ef274.tar.gz", "release/" + stored, file);
+        Path snapshot = work.resolve("snapshot.db");
+        if (stored.equals("backups")) {
+            offline("backup", "fetch", file.toString(), snapshot.toString());
+        }
+        if (Files.exists(snapshot)) {
+            offline("snapshot", "restore", "--bump-revision=0", snapshot.toString(), "--data-dir=" + work.resolve("data"));
+        }
+        try (EmbeddedMember server = start()) {
+            assertThat(etcdctl(server, ROOT, "endpoint", "hashkv", "-w", "json"))
+                    .contains("\"hash\":840399777,", "\"compact_revision\":4,", "\"revision\":10,");
+            assertThat(etcdctl(server, ROOT, "auth", "status")).contains("Authentication Status: true");
+            assertThat(etcdctl(server, ROOT, "lease", "timetolive", "1234", "--keys"))
+                    .contains("TTL(3000000000s)", "attached keys([leased])");
+        }
+    }
+
     /** The second start reads the record as the first one has left it. */
     @Test
     void opensADirectoryOfTheAutopilot() throws IOException, InterruptedException {
