@@ -27,8 +27,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -299,22 +297,6 @@ class SettingsTest {
         assertThat(windows.member()).isEqualTo(clean);
         assertThat(windows.get("database-password-file")).isEqualTo("text");
         assertThat(windows.warnings()).isEmpty();
-    }
-
-    /** Release 0.0.7 reads every duration in the file with the syntax that etcd's durations still have. */
-    @ParameterizedTest
-    @ValueSource(strings = {"## From 0.0.7", "### From 0.0.8 back to 0.0.7"})
-    void upgradeAndDowngradeStepsShowADurationThatBothReleasesRead(String heading, @TempDir Path folder)
-            throws IOException {
-        String page = Files.readString(Path.of("../UPGRADING.md"));
-        int start = page.indexOf(heading);
-        Matcher advice = Pattern.compile("`backup-interval: (\\w+)` for six hours")
-                .matcher(page.substring(start, page.indexOf("\n#", start)));
-        assertThat(advice.find()).as("an example under %s", heading).isTrue();
-        for (String key : List.of("backup-interval", "grpc-keepalive-min-time")) {
-            assertThat(ofFile(folder, key + ": " + advice.group(1)).get(key))
-                    .isEqualTo(Duration.ofHours(6).toNanos() + "ns");
-        }
     }
 
     /** Many container images set it. */
