@@ -2,7 +2,7 @@
 package dev.quorate.transport.http.route;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.bytes.LosslessUtf8;
+import dev.quorate.api.text.KeyText;
 import java.util.HexFormat;
 
 /** Percent-encoding of URLs. Source: Go 1.26, {@code net/url/url.go}. */
@@ -32,7 +32,7 @@ final class Escapes {
         int at = firstInvalid(escaped);
         if (at >= 0) {
             Bytes escape = escaped.slice(at, Math.min(at + ESCAPE_BYTES, escaped.length()));
-            throw new IllegalArgumentException("invalid URL escape " + quoted(LosslessUtf8.decode(escape)));
+            throw new IllegalArgumentException("invalid URL escape " + KeyText.quoted(escape));
         }
     }
 
@@ -66,21 +66,5 @@ final class Escapes {
             }
         }
         return escaped.toString();
-    }
-
-    private static String quoted(String text) {
-        StringBuilder quoted = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            int named = "\007\b\f\n\r\t\013\"\\".indexOf(c);
-            if (named >= 0) {
-                quoted.append('\\').append("abfnrtv\"\\".charAt(named));
-            } else if (c < ' ' || c == DELETE || LosslessUtf8.isRawByte(text, i)) {
-                quoted.append("\\x").append(HexFormat.of().toHexDigits((byte) c));
-            } else {
-                quoted.append(c);
-            }
-        }
-        return quoted.append('"').toString();
     }
 }

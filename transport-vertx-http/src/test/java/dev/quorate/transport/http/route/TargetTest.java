@@ -66,6 +66,13 @@ class TargetTest {
     }
 
     @Test
+    void quotesAnInvalidEscapeAsGoDoes() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Target.of("/%\302\240"))
+                .withMessageEndingWith("invalid URL escape \"%\\u00a0\"");
+    }
+
+    @Test
     void throwsOnlyItsOwnExceptionForMutations() {
         mutations.checkMutationsOf(
                 "/v2/keys/a%2Fb/%2e%2E/%C3%A9?a=1&b=%20+", "http://host:1//livez/../health?a&a=2", "/v3/./kv/put/");
