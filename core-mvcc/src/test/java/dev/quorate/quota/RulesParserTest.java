@@ -8,6 +8,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.problem.QuotaReport.Rule;
 import dev.quorate.api.problem.QuotaReport.Usage;
 import dev.quorate.api.seed.TestSeed;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,13 @@ class RulesParserTest {
         }
         assertThat(new Usage(parse(FILE).all().get(2), binary, 0, 0, false).text())
                 .isEqualTo("\\x00\\xff$\\x5cx41");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "ISO-8859-1"})
+    void rejectsOtherEncodingsThanUtf8(Charset encoding) {
+        assertThatThrownBy(() -> RulesParser.parse("# café\nend\n".getBytes(encoding)))
+                .hasMessageMatching("line 1 .*; save the text as UTF-8");
     }
 
     @Test

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,7 +20,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -187,11 +185,12 @@ class AgeEncryptionTest {
     void readsTheKeyFileAsEditorsSaveIt() throws Exception {
         String key = newKey();
         byte[] encrypted = encrypt(keys(key), random(9));
-        for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
-            Files.writeString(folder.resolve("keys"), "\uFEFF# 上 created\r\n\r\n \t" + key + " \r\n  # end", charset);
-            assertThat(decrypt(AgeEncryption.read(folder.resolve("keys")), encrypted))
-                    .isEqualTo(random(9));
-        }
+        Path file = Files.writeString(folder.resolve("keys"), "\uFEFF# 上 created\r\n\r\n \t" + key + " \r\n  # end");
+        assertThat(decrypt(AgeEncryption.read(file), encrypted)).isEqualTo(random(9));
+        Files.writeString(file, "\uFEFF" + key, UTF_16LE);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> AgeEncryption.read(file))
+                .withMessageContainingAll(file.toString(), "as UTF-8");
     }
 
     @ParameterizedTest

@@ -666,9 +666,7 @@ class FaultyServiceTest {
         assertThatIOException()
                 .isThrownBy(() -> store(head -> listing("")).list("", "", ""))
                 .withMessageContainingAll("not trusted", "missing.pem");
-        set(
-                "quorate.authorities.file",
-                Files.writeString(ca, Files.readString(ca).substring(1)).toString()); // no byte order mark
+        set("quorate.authorities.file", ca.toString());
         assertThat(store(head -> listing("")).list("", "", "").items()).isEmpty();
         parameters = "?endpoint=https://localhost:";
         assertThatIOException()

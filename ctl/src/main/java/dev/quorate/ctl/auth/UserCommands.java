@@ -7,7 +7,6 @@ import dev.quorate.api.model.AuthUserAddRequest;
 import dev.quorate.api.model.AuthUserChangePasswordRequest;
 import dev.quorate.api.platform.OwnDefault;
 import dev.quorate.ctl.client.Client;
-import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;
@@ -100,7 +99,7 @@ final class UserCommands {
         if (line == null) {
             throw ExitException.badArguments("standard input is empty: its first line must contain the password");
         }
-        return ByteText.decode(line).strip();
+        return line.strip();
     }
 
     /** An empty password is the usual result of an unset variable, and would lock its user out. */

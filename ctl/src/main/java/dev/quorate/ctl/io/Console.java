@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.io;
 
+import dev.quorate.api.text.Utf8Text;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.text.ReadLimit;
@@ -84,9 +85,14 @@ public record Console(
         return readLine(true, limit.bytes() - readBytes, limit.exceeded());
     }
 
-    /** Reads as {@link #readLine()} a line that holds a password. */
+    /** Reads as {@link #readLine()} a line that holds a password, and decodes it. */
     public @Nullable String readPasswordLine() {
-        return readLine(false, ReadLimit.PASSWORD.bytes(), ReadLimit.PASSWORD.exceeded());
+        String line = readLine(false, ReadLimit.PASSWORD.bytes(), ReadLimit.PASSWORD.exceeded());
+        try {
+            return line == null ? null : Utf8Text.decode(ByteText.bytes(line).toArray());
+        } catch (IllegalArgumentException e) {
+            throw ExitException.badArguments("the password is not UTF-8 text: convert it with iconv -t UTF-8");
+        }
     }
 
     /** Reads the rest of standard input. */
@@ -101,7 +107,7 @@ public record Console(
     /** Reads a line as text. Returns the empty string at the end of the input, which callers must not store. */
     public String readPassword() {
         String line = readPasswordLine();
-        return line == null ? "" : ByteText.decode(line);
+        return line == null ? "" : line;
     }
 
     private @Nullable String readLine(boolean needsEnd, long bytesMax, String exceeded) {

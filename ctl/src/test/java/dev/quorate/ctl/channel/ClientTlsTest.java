@@ -2,6 +2,7 @@
 package dev.quorate.ctl.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.security.Tls;
@@ -188,8 +189,7 @@ class ClientTlsTest {
         assertThatThrownBy(() -> ClientTls.load(presenting(own.cert(), other.key())))
                 .hasMessage("tls: private key does not match public key");
         Path marked = Files.writeString(folder.resolve("marked.crt"), (char) 0xFEFF + Files.readString(own.cert()));
-        assertThatThrownBy(() -> ClientTls.load(presenting(marked, own.key())))
-                .hasMessage("tls: failed to find any PEM data in certificate input");
+        assertThatCode(() -> ClientTls.load(presenting(marked, own.key()))).doesNotThrowAnyException();
         Path both = Files.writeString(
                 folder.resolve("both.pem"), Files.readString(own.key()) + Files.readString(own.cert()));
         assertThat(presented(ClientTls.load(presenting(both, both)))).isEqualTo("CN=own");

@@ -3,7 +3,7 @@ package dev.quorate.log.postgres;
 
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.text.ReadLimit;
-import dev.quorate.files.UserText;
+import dev.quorate.api.text.Utf8Text;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.raft.spi.SharedLogException.Kind;
 import java.io.IOException;
@@ -99,7 +99,7 @@ final class Login implements Connector {
     private static String readPassword(Path file) {
         String fault;
         try {
-            List<String> lines = UserText.textOf(ReadLimit.PASSWORD.readAndClose(Files.newInputStream(file)))
+            List<String> lines = Utf8Text.decode(ReadLimit.PASSWORD.readAndClose(Files.newInputStream(file)))
                     .lines()
                     .filter(line -> !line.isBlank())
                     .toList();
@@ -107,7 +107,7 @@ final class Login implements Connector {
                 return lines.get(0);
             }
             fault = file + (lines.isEmpty() ? " is empty" : " has several lines");
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException e) {
             fault = (e instanceof FileSystemException ? "" : file + ": ") + FailureText.of(e);
         }
         throw new SharedLogException(

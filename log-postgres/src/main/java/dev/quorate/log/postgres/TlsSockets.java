@@ -7,7 +7,7 @@ import dev.quorate.api.security.TlsProvider;
 import dev.quorate.api.security.TlsSettings;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.text.ReadLimit;
-import dev.quorate.files.UserText;
+import dev.quorate.api.text.Utf8Text;
 import dev.quorate.raft.spi.SharedLogException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -133,25 +133,21 @@ public final class TlsSockets extends WrappedFactory {
             X509Certificate[] found = PemFiles.certificates(file, content).toArray(X509Certificate[]::new);
             if (found.length == 0) { // the driver also reads PKCS #7
                 found = CertificateFactory.getInstance("X.509")
-                        .generateCertificates(new ByteArrayInputStream(content))
+                        .generateCertificates(new ByteArrayInputStream(
+                                Utf8Text.decode(content).getBytes(StandardCharsets.UTF_8)))
                         .toArray(found);
             }
             if (found.length == 0) {
                 throw new IOException("it has no certificate");
             }
             return found;
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw unusable(parameter, file, e, "plain certificates in PEM or DER, as \"openssl x509\" writes them");
         }
     }
 
     private static byte[] read(String file) throws IOException {
-        byte[] content = ReadLimit.CERTIFICATES_AND_KEYS.readAndClose(Files.newInputStream(Path.of(file)));
-        try {
-            return UserText.textOf(content).getBytes(StandardCharsets.UTF_8);
-        } catch (UserText.MalformedException binary) {
-            return content;
-        }
+        return ReadLimit.CERTIFICATES_AND_KEYS.readAndClose(Files.newInputStream(Path.of(file)));
     }
 
     private static SharedLogException unusable(String parameter, String file, Exception cause, String content) {

@@ -95,7 +95,9 @@ class ConnectionsTest {
         assertThat(failure(Kind.REJECTED, log.open())).contains("several lines");
         Files.writeString(file, TestPostgres.PASSWORD + " \n");
         assertThat(failure(Kind.REJECTED, log.open())).contains("white space");
-        Files.writeString(file, TestPostgres.PASSWORD + "\r\n\r\n", StandardCharsets.UTF_16);
+        Files.writeString(file, TestPostgres.PASSWORD, StandardCharsets.UTF_16);
+        assertThat(failure(Kind.REJECTED, log.open())).contains("as UTF-8");
+        Files.writeString(file, "\ufeff" + TestPostgres.PASSWORD + "\r\n\r\n");
         await(log.open());
         database.sql("ALTER ROLE CURRENT_USER PASSWORD 'next one'");
         Files.writeString(file, "next one");

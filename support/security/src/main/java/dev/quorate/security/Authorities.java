@@ -96,7 +96,7 @@ record Authorities(List<X509Certificate> trusted, String unread) {
         Set<Bytes> encoded = new LinkedHashSet<>(); // the folder of a system has each certificate several times
         for (String each : files) {
             try {
-                encoded.addAll(PemFiles.encodedCertificates(ParsedFiles.read(each)));
+                encoded.addAll(PemFiles.encodedCertificates(each, ParsedFiles.read(each)));
             } catch (IOException e) {
                 unread.append("; ").append(e.getMessage());
             }

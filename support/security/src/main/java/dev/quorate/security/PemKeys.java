@@ -3,13 +3,12 @@ package dev.quorate.security;
 
 import dev.quorate.api.security.PemFiles;
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.spec.X509EncodedKeySpec;
+import java.util.List;
 import java.util.Set;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.ASN1TaggedObject;
@@ -27,8 +26,6 @@ import org.bouncycastle.crypto.params.RSAPrivateCrtKeyParameters;
 import org.bouncycastle.crypto.util.PrivateKeyFactory;
 import org.bouncycastle.crypto.util.SubjectPublicKeyInfoFactory;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
-import org.bouncycastle.util.io.pem.PemObject;
-import org.bouncycastle.util.io.pem.PemReader;
 
 /** Reads the keys of tokens. No error message contains a part of a key. */
 final class PemKeys {
@@ -52,8 +49,8 @@ final class PemKeys {
 
     /** Reads the first object of a file with a private key: PKCS #1, PKCS #8 or SEC 1, not encrypted. */
     static Pair pair(byte... pem) throws IOException {
-        PemObject block = first(pem);
-        if (!PRIVATE_LABELS.contains(block.getType()) || !block.getHeaders().isEmpty()) {
+        PemFiles.Block block = first(pem);
+        if (!PRIVATE_LABELS.contains(block.label())) {
             throw new IOException("the file contains no private key");
         }
         PrivateKey key;
@@ -86,16 +83,17 @@ final class PemKeys {
 
     /** Reads the first object of a file with a public key or a certificate. */
     static PublicKey publicKey(byte... pem) throws IOException {
-        PemObject block = first(pem);
+        PemFiles.Block block = first(pem);
+        byte[] der = block.der().toArray();
         try {
             return convert(
-                    switch (block.getType()) {
-                        case "CERTIFICATE", "X509 CERTIFICATE" -> keyOfCertificate(block.getContent());
-                        case "PUBLIC KEY" -> SubjectPublicKeyInfo.getInstance(block.getContent());
+                    switch (block.label()) {
+                        case "CERTIFICATE", "X509 CERTIFICATE" -> keyOfCertificate(der);
+                        case "PUBLIC KEY" -> SubjectPublicKeyInfo.getInstance(der);
                         case "RSA PUBLIC KEY" ->
                             new SubjectPublicKeyInfo(
                                     new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE),
-                                    block.getContent());
+                                    der);
                         default -> throw new IOException("the file contains no public key");
                     });
         } catch (GeneralSecurityException | RuntimeException e) {
@@ -109,17 +107,12 @@ final class PemKeys {
                 .generatePublic(new X509EncodedKeySpec(key.getEncoded()));
     }
 
-    private static PemObject first(byte... pem) throws IOException {
-        PemObject block;
-        try (PemReader blocks = new PemReader(new StringReader(new String(pem, StandardCharsets.ISO_8859_1)))) {
-            block = blocks.readPemObject();
-        } catch (IOException | RuntimeException e) {
-            throw malformed();
+    private static PemFiles.Block first(byte... pem) throws IOException {
+        List<PemFiles.Block> blocks = PemFiles.blocks("invalid key", pem);
+        if (blocks.isEmpty()) {
+            throw PemFiles.failure("invalid key: Key must be a PEM encoded PKCS1 or PKCS8 key", pem);
         }
-        if (block == null) {
-            throw new IOException("invalid key: Key must be a PEM encoded PKCS1 or PKCS8 key");
-        }
-        return block;
+        return blocks.getFirst();
     }
 
     /** Skips the other fields (RFC 5280, 4.1): Bouncy Castle rejects an empty issuer, which is irrelevant to a key. */
@@ -132,6 +125,6 @@ final class PemKeys {
 
     /** Returns an error without the exception of the parser, whose message may contain a part of the file. */
     private static IOException malformed() {
-        return new IOException("invalid key: the PEM block is malformed");
+        return new IOException("invalid key: the PEM block is malformed or encrypted");
     }
 }

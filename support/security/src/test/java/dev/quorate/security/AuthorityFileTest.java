@@ -74,9 +74,12 @@ class AuthorityFileTest {
                 .collect(Collectors.joining(" "));
     }
 
-    private String der(int number) {
+    private String der(int number) throws IOException {
         return new String(
-                PemFiles.encodedCertificates(bytes(pems.get(number))).get(0).toArray(), StandardCharsets.ISO_8859_1);
+                PemFiles.encodedCertificates("ca", bytes(pems.get(number)))
+                        .get(0)
+                        .toArray(),
+                StandardCharsets.ISO_8859_1);
     }
 
     @Test
@@ -99,9 +102,7 @@ class AuthorityFileTest {
         String second = pems.get(2);
         for (String damaged : List.of(
                 pems.get(1).strip() + second,
-                (pems.get(1) + second).replace('\n', '\r'),
                 pems.get(1) + second.replace("CERTIFICATE", "TRUSTED CERTIFICATE"),
-                "\u00ef\u00bb\u00bf" + pems.get(1) + second,
                 pems.get(1) + second.substring(100),
                 pems.get(1).substring(0, 100) + "\n" + second,
                 pems.get(1) + second.replace("MII", "M?I"),
@@ -113,10 +114,9 @@ class AuthorityFileTest {
             assertThat(names(file)).as(damaged).isEqualTo("a0");
         }
         assertThat(log)
-                .hasSize(10)
+                .hasSize(8)
                 .anyMatch(line -> line.contains("a line break is missing"))
-                .anyMatch(line -> line.contains("CR alone"))
-                .filteredOn(line -> line.contains("byte order mark"))
+                .filteredOn(line -> line.contains("as UTF-8"))
                 .hasSize(2);
     }
 
@@ -125,6 +125,8 @@ class AuthorityFileTest {
         String both = pems.get(1) + pems.get(2);
         for (String saved : List.of(
                 both.replace("\n", "\r\n"),
+                both.replace('\n', '\r'),
+                "\u00ef\u00bb\u00bf" + both,
                 both.strip(),
                 both.indent(4),
                 "subject=CN = a1\n---\n" + both + "---\n",

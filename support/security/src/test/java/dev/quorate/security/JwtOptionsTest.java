@@ -141,7 +141,8 @@ class JwtOptionsTest {
         Path cut =
                 Files.writeString(folder.resolve("cut.pem"), pem.substring(0, 200) + "\n-----END PRIVATE KEY-----\n");
         assertRefused(
-                Map.of("sign-method", "RS256", "priv-key", cut.toString()), "invalid key: the PEM block is malformed");
+                Map.of("sign-method", "RS256", "priv-key", cut.toString()),
+                "invalid key: the PEM block is malformed or encrypted");
         Path text = Files.writeString(folder.resolve("text"), "my secret");
         assertRefused(
                 Map.of("sign-method", "RS256", "priv-key", text.toString()),

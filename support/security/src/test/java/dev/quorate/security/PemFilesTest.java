@@ -16,6 +16,8 @@ import dev.quorate.security.authority.TestCertificate;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -31,6 +33,7 @@ import java.security.spec.RSAPrivateCrtKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -154,6 +157,50 @@ class PemFilesTest {
         Identity identity = Identity.parse("both.pem", both, both);
         assertThat(identity.chain()).hasSize(1);
         assertThat(identity).hasToString("Identity[CN=own]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void readsAChainAndAKeyWithByteOrderMarks(String lineEnd) throws IOException {
+        TestAuthority authority = TestAuthority.create(folder, "authority");
+        TestCertificate own = authority.issue("own", CertificateSpec.named("own"));
+        String chain = "\ufeff" + Files.readString(own.cert()) + "\ufeff" + Files.readString(authority.write("ca.crt"));
+        byte[] key =
+                ("\ufeff" + Files.readString(own.key())).replace("\n", lineEnd).getBytes(StandardCharsets.UTF_8);
+        Identity identity = Identity.parse("chain", chain.replace("\n", lineEnd).getBytes(StandardCharsets.UTF_8), key);
+        assertThat(identity.chain()).hasSize(2);
+        assertThat(PemKeys.pair(key).privateKey()).isEqualTo(identity.key());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "ISO-8859-1"})
+    void namesTheEncodingOfAFileThatIsNotUtf8(Charset encoding) throws IOException {
+        TestCertificate own = TestAuthority.selfSigned(folder, "own", CertificateSpec.named("own"));
+        String text = "# café\n" + Files.readString(own.key()) + Files.readString(own.cert());
+        byte[] good = text.getBytes(StandardCharsets.UTF_8);
+        byte[] bad = text.getBytes(encoding);
+        assertThatThrownBy(() -> Identity.parse("own.crt", bad, good)).hasMessageContainingAll("own.crt", "as UTF-8");
+        assertThatThrownBy(() -> Identity.parse("own.crt", good, bad)).hasMessageContainingAll("key", "as UTF-8");
+        assertThatThrownBy(() -> PemKeys.pair(bad)).hasMessageContainingAll("key", "as UTF-8");
+    }
+
+    @Test
+    void namesAMalformedBlockIfItIsTheOneThatIsNeeded() throws IOException {
+        TestAuthority authority = TestAuthority.create(folder, "authority");
+        TestCertificate own = authority.issue("own", CertificateSpec.named("own"));
+        String leaf = Files.readString(own.cert());
+        String key = Files.readString(own.key());
+        String pasted = leaf.replace(' ', '\u00a0');
+        for (List<String> files : List.of(
+                List.of(pasted, key),
+                List.of(pasted + Files.readString(authority.write("ca.crt")), key),
+                List.of(leaf, key.replace('\n', ' ')))) {
+            assertThatThrownBy(() -> Identity.parse(
+                            "own.crt",
+                            files.get(0).getBytes(StandardCharsets.UTF_8),
+                            files.get(1).getBytes(StandardCharsets.UTF_8)))
+                    .hasMessageMatching("tls: .*: (it has no-break spaces|a line break is missing).*");
+        }
     }
 
     @Test

@@ -108,15 +108,14 @@ class QuorateTlsTest {
     }
 
     @Test
-    void readsCertificatesInDerAndPemWithJoinedLines() throws IOException {
+    void readsCertificatesInDerAndPemWithAByteOrderMark() throws IOException {
         CertificateSpec server = CertificateSpec.named("server").names("localhost");
         TestCertificate own = authority.issue("client", CertificateSpec.named("client"));
-        Path joined = Files.writeString(
-                folder.resolve("joined.pem"), Files.readString(own.key()).replace('\n', ' '));
+        Path marked = Files.writeString(folder.resolve("marked.pem"), "\ufeff" + Files.readString(own.key()));
         try (EmbeddedMember member = serve(server, Map.of("trusted-ca-file", authorities.toString()));
                 Quorate store = client(member)
                         .trust(inDer(authorities))
-                        .identity(inDer(own.cert()), joined)
+                        .identity(inDer(own.cert()), marked)
                         .open()) {
             assertThat(store.put("key", "value")).isPositive();
         }

@@ -61,6 +61,8 @@ class StandardInputTest {
                             .err())
                     .containsPattern("input is empty|UTF-8");
         }
+        InputStream latin = new ByteArrayInputStream("café\n".getBytes(StandardCharsets.ISO_8859_1));
+        assertThat(ctl.run("--user root get a", latin).err()).contains("the password is not UTF-8");
         assertThat(member.auth().userList().join().names()).isEmpty();
     }
 
