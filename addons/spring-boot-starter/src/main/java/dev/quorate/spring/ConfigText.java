@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.spring;
 
+import dev.quorate.api.text.Utf8Text;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -50,19 +50,24 @@ final class ConfigText {
 
     /** Returns the documents in a value that apply to the environment, the one with the lowest precedence first. */
     static List<MapPropertySource> documents(String source, String key, byte[] bytes, Environment environment) {
-        String text = decode(bytes);
         boolean yaml = !extension(key).toLowerCase(Locale.ROOT).equals(".properties");
         if (yaml && !ClassUtils.isPresent("org.yaml.snakeyaml.Yaml", ConfigText.class.getClassLoader())) {
             throw new IllegalArgumentException("needs org.yaml:snakeyaml among the dependencies");
         }
+        byte[] content = yaml ? bytes : escaped(decode(bytes)); // the YAML parser reads the encoding itself
+        var resource = new ByteArrayResource(content, "key " + key);
+        var loader = yaml ? new YamlPropertySourceLoader() : new PropertiesPropertySourceLoader();
         List<MapPropertySource> documents;
         try {
-            documents = load(source, key, text, yaml).stream()
+            documents = loader.load(source, resource).stream()
                     .map(MapPropertySource.class::cast)
                     .filter(document -> applies(document, environment))
                     .toList();
         } catch (IOException | RuntimeException | StackOverflowError e) { // the last for an alias that contains itself
             String message = Objects.requireNonNullElse(e.getMessage(), "");
+            if (e.getCause() instanceof CharacterCodingException || message.contains("special characters")) {
+                throw new IllegalArgumentException("is not printable text in UTF-8");
+            }
             String position = POSITION.matcher(message)
                     .results()
                     .reduce((context, problem) -> problem)
@@ -75,7 +80,7 @@ final class ConfigText {
         for (MapPropertySource document : documents) {
             for (String property : document.getPropertyNames()) {
                 requireEffect(property);
-                if (property.startsWith("document") && !text.contains("document")) { // Boot's name for a bare value
+                if (property.startsWith("document") && !mentionsDocument(bytes)) { // Boot's name for a bare value
                     throw new IllegalArgumentException("is not a YAML document of the form \"name: value\"");
                 }
             }
@@ -83,25 +88,22 @@ final class ConfigText {
         return documents;
     }
 
-    private static List<PropertySource<?>> load(String source, String key, String text, boolean yaml)
-            throws IOException {
-        if (yaml) {
-            return new YamlPropertySourceLoader().load(source, resource(key, text));
-        }
-        // Boot reads properties as ISO 8859-1.
-        String ascii = ESCAPE_OR_NOT_ASCII
+    /** In UTF-16, the letters of the word alternate with zero bytes. */
+    private static boolean mentionsDocument(byte[] bytes) {
+        return new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", "").contains("document");
+    }
+
+    /** Boot reads properties as ISO 8859-1. */
+    private static byte[] escaped(String text) {
+        return ESCAPE_OR_NOT_ASCII
                 .matcher(text)
                 .replaceAll(match -> match.group(1) == null
                         ? "$0"
                         : match.group(1)
                                 .chars()
                                 .mapToObj(unit -> "\\\\u" + HexFormat.of().toHexDigits((char) unit))
-                                .collect(Collectors.joining()));
-        return new PropertiesPropertySourceLoader().load(source, resource(key, ascii));
-    }
-
-    private static ByteArrayResource resource(String key, String text) {
-        return new ByteArrayResource(text.getBytes(StandardCharsets.UTF_8), "key " + key);
+                                .collect(Collectors.joining()))
+                .getBytes(StandardCharsets.ISO_8859_1);
     }
 
     private static boolean applies(PropertySource<?> document, Environment environment) {
@@ -122,19 +124,10 @@ final class ConfigText {
     }
 
     private static String decode(byte[] bytes) {
-        ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        boolean utf16 = bytes.length > 1 && (buffer.getChar(0) == 0xFEFF || buffer.getChar(0) == 0xFFFE);
         try {
-            String text = (utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                    .newDecoder()
-                    .decode(buffer)
-                    .toString();
-            if (text.indexOf(0) < 0) {
-                return text.startsWith("\uFEFF") ? text.substring(1) : text;
-            }
-        } catch (CharacterCodingException e) {
-            // reported below, like UTF-16 without its mark
+            return Utf8Text.decode(bytes);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("is not text in UTF-8");
         }
-        throw new IllegalArgumentException("is not text in UTF-8");
     }
 }

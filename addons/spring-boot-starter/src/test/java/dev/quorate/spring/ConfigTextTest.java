@@ -35,10 +35,7 @@ class ConfigTextTest {
     void readsDocumentsAsEditorsSaveThem(String key, String lines) {
         for (String end : List.of("\n", "\r\n")) {
             String text = lines.replace("~", end);
-            assertThat(List.of(
-                            text.getBytes(UTF_8),
-                            ("\uFEFF" + text).getBytes(UTF_8),
-                            ("\uFEFF" + text).getBytes(UTF_16LE)))
+            assertThat(List.of(text.getBytes(UTF_8), ("\uFEFF" + text).getBytes(UTF_8)))
                     .allSatisfy(bytes -> assertThat(read(key, bytes)).isEqualTo(Map.of("größe", "2", "b", "日本😀")));
         }
     }
@@ -51,6 +48,7 @@ class ConfigTextTest {
             a.yml        | a=secret                      | of the form
             a.yml        | a: !!java.io.File secret      | not a valid YAML
             a.properties | a=secret\\u12                 | not a valid properties
+            a.yml        | a: secret ä                   | UTF-8
             a.properties | a=secret ä                    | UTF-8
             a.properties | spring.profiles.active=secret | sets spring.profiles.active
             """)
@@ -60,6 +58,21 @@ class ConfigTextTest {
                 .withMessageContaining(fault)
                 .withMessageNotContaining("secret")
                 .withNoCause();
+    }
+
+    @Test
+    void readsUtf16OnlyInYamlWithAByteOrderMark() {
+        byte[] marked = "\uFEFFdocument: ä".getBytes(UTF_16LE);
+        assertThat(read("a.yml", marked)).isEqualTo(Map.of("document", "ä"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read("a.yml", "a: b".getBytes(UTF_16LE)))
+                .withMessageContaining("UTF-8");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read("a.properties", marked))
+                .withMessageContaining("UTF-8");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ConfigText.value("a", marked))
+                .withMessageContaining("UTF-8");
     }
 
     @Test

@@ -22,7 +22,6 @@ import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.ctl.session.GlobalFlags;
 import dev.quorate.ctl.session.Session;
-import dev.quorate.files.UserText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,8 +79,9 @@ public final class ImportCommand {
         return new Command("import", "Imports keys and values from standard input, in the format of 'export'")
                 .description("""
                     Imports keys and values from standard input, in the format of 'export'. JSON input may also be an
-                    array, and an object may span several lines. The encoding is UTF-8, UTF-16 or UTF-32. Keys and
-                    values are always strings, also without quotes in YAML. If a key occurs twice, the last value wins.
+                    array, and an object may span several lines. The input must be UTF-8, unless it begins with the
+                    byte order mark of UTF-16 or UTF-32. Keys and values are always strings, also without quotes in
+                    YAML. If a key occurs twice, the last value wins.
 
                     The whole input is validated, and compared with the quotas as in 'rollback', before the first key
                     is written. A large input needs space in $TMPDIR. The keys are written in transactions of up to 128
@@ -144,13 +144,13 @@ public final class ImportCommand {
             progress.update(count, 0);
         };
         try {
-            EntryText text = new EntryText(new UserText(console.in()), requestBytesMax);
+            EntryText text = new EntryText(console.in(), requestBytesMax);
             if (yaml) {
                 YamlReader.read(text, consumer);
             } else {
                 JsonReader.read(text, consumer);
             }
-        } catch (InputException | UserText.MalformedException e) {
+        } catch (InputException e) {
             throw new ExitException(ExitException.INVALID_INPUT, e.getMessage() + UNCHANGED);
         } catch (IOException e) {
             throw new ExitException(ExitException.FAILED, "read /dev/stdin: " + e.getMessage() + UNCHANGED);

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.mutation.Mutations;
-import dev.quorate.files.UserText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -69,7 +68,7 @@ class ImportInputTest {
     private static List<PutRequest> read(InputStream file, boolean yaml) {
         List<PutRequest> puts = new ArrayList<>();
         try {
-            EntryText text = new EntryText(new UserText(file), 1 << 16);
+            EntryText text = new EntryText(file, 1 << 16);
             if (yaml) {
                 YamlReader.read(text, entry -> puts.add(entry.toPut()));
             } else {
@@ -88,13 +87,25 @@ class ImportInputTest {
         for (String file : List.of(LINES, ARRAY, objects, YAML)) {
             for (String end : List.of("\n", "\r\n", "\r")) {
                 String ended = file.replace("\n", end);
-                for (String text : List.of(ended, ended.stripTrailing(), "\ufeff" + ended)) {
+                String mark = encoding.equals("UTF-8") ? "" : "\ufeff";
+                for (String text : List.of(mark + ended, mark + ended.stripTrailing(), "\ufeff" + ended)) {
                     assertThat(read(text.getBytes(Charset.forName(encoding)), file.equals(YAML)))
                             .as(text)
                             .isEqualTo(EXPECTED);
                 }
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void namesAnEncodingThatItDoesNotRead(boolean yaml) {
+        String entry = yaml ? "- {key: a, value: %s}\n" : "{\"key\":\"a\",\"value\":\"%s\"}\n";
+        String file = entry.replace("%s", "x").repeat(1000) + entry.replace("%s", "café");
+        assertThatThrownBy(() -> read(file.getBytes(ISO_8859_1), yaml))
+                .hasMessageMatching("line (99[89]|100[01]): .* not valid UTF-8; save the text as UTF-8");
+        assertThatThrownBy(() -> read(file.getBytes(Charset.forName("UTF-16LE")), yaml))
+                .hasMessageContainingAll("line 1: ", "as UTF-8");
     }
 
     @Test
@@ -119,7 +130,6 @@ class ImportInputTest {
         {"key":"a","value":null}                     | must be a string
         {"key":"a","value_base64":"%"}               | malformed Base64
         {"key":"a","value":"\\ud800"}                | half a surrogate pair
-        {"key":"a","value":"café"}                   | the byte 0xe9 is not valid UTF-8
         {"key":"a","value":"1¶2"}                    | a quote is not closed
         {"key":"a","value":"1                        | cut short
         [{"key":"a","value":"1"},                    | cut short
@@ -128,7 +138,6 @@ class ImportInputTest {
         {"error": "the export is incomplete"         | export the keys again
         - {key: a, valeu: 1}                         | unknown field "valeu"
         - key: a                                     | "value" is missing
-        - {key: a, value: café}                      | the byte 0xe9 is not valid UTF-8
         - {key: a, value: !!binary 'Y%g=='}          | malformed Base64
         - {key: a, value: !binary 'Yg=='}            | unknown tag
         - {key: a, value: '\u0001'}                  | as this escape
@@ -200,7 +209,7 @@ class ImportInputTest {
                 read(Mutations.bytes(file), yaml);
             } catch (RuntimeException e) {
                 assertThat(e instanceof UncheckedIOException ? e.getCause() : e)
-                        .isInstanceOfAny(InputException.class, UserText.MalformedException.class)
+                        .isInstanceOf(InputException.class)
                         .hasMessageMatching("(?s)line [1-9][0-9]*: .+");
                 throw new IOException(e);
             }

@@ -479,7 +479,10 @@ class SettingsTest {
     void namesLineAndCauseOfAFaultInAFile(@TempDir Path folder) throws IOException {
         Path file = Files.write(folder.resolve("c"), "name: a\n# café\n\n\n".getBytes(Charset.forName("windows-1252")));
         assertThatThrownBy(() -> of(Map.of("config-file", file.toString()), Map.of()))
-                .hasMessageContaining("line 2: the byte 0xe9 is not valid UTF-8");
+                .hasMessageEndingWith("it is not valid UTF-8; save the text as UTF-8");
+        Files.write(file, "name: a".getBytes(Charset.forName("UTF-16LE")));
+        assertThatThrownBy(() -> of(Map.of("config-file", file.toString()), Map.of()))
+                .hasMessageEndingWith("it has a zero byte; save the text as UTF-8");
         assertThatThrownBy(() -> ofFile(folder, "name: a\nquota-backend-bytes: \"4294967296\""))
                 .hasMessageEndingWith(
                         "(line 2) must be an integer, but is the string \"4294967296\"; remove the quotes");

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * File operations whose correct form depends on the file system, and the decoding of text files of users.
+ * File operations whose correct form depends on the file system.
  *
- * <p>Starting points: {@link dev.quorate.files.DurableFiles}, {@link dev.quorate.files.UserText}.
+ * <p>Starting point: {@link dev.quorate.files.DurableFiles}.
  *
  * <p>No other package sets POSIX permissions, syncs a directory or renames a file. The core does not use this package,
  * because the core knows no disk.

@@ -4,8 +4,12 @@ package dev.quorate.server.config.text;
 import dev.quorate.api.platform.GoText;
 import dev.quorate.api.text.SecretFlags;
 import dev.quorate.server.config.InvalidSettingException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.Reader;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -19,6 +23,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.ConstructNode;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
@@ -65,6 +70,19 @@ public final class ConfigFile {
     private static final BigDecimal SECOND_NANOS = BigDecimal.valueOf(1_000_000_000);
 
     private ConfigFile() {}
+
+    /** Decodes a file with the parser's reader: as UTF-8, or as UTF-16 or UTF-32 after a byte order mark. */
+    static String decode(byte[] content) throws IOException {
+        try (Reader reader = new YamlUnicodeReader(new ByteArrayInputStream(content))) {
+            String text = reader.readAllAsString();
+            if (text.indexOf(0) >= 0) { // UTF-16 without a mark can be valid UTF-8
+                throw new IOException("it has a zero byte; save the text as UTF-8");
+            }
+            return text;
+        } catch (CharacterCodingException e) {
+            throw new IOException("it is not valid UTF-8; save the text as UTF-8", e);
+        }
+    }
 
     /**
      * Reads the first document of a file.

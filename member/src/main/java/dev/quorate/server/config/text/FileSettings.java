@@ -4,7 +4,6 @@ package dev.quorate.server.config.text;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.text.ReadLimit;
 import dev.quorate.api.text.SecretFlags;
-import dev.quorate.files.UserText;
 import dev.quorate.server.config.InvalidSettingException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -70,7 +69,7 @@ public final class FileSettings {
     private Map<String, Object> parse(Path file) {
         String text = "";
         try {
-            text = UserText.textOf(ReadLimit.CONFIGURATION.readAndClose(Files.newInputStream(file)));
+            text = ConfigFile.decode(ReadLimit.CONFIGURATION.readAndClose(Files.newInputStream(file)));
             Map<String, Object> entries = ConfigFile.parse(text);
             lines.putAll(ConfigFile.lines(text, warnings::add));
             return entries;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.security.TlsProtocols;
-import dev.quorate.files.UserText;
 import dev.quorate.server.config.InvalidSettingException;
 import dev.quorate.server.config.LeaseConfig;
 import dev.quorate.server.config.MemberConfig;
@@ -156,7 +155,7 @@ class TextSettingsTest {
     @Test
     void needsTheYamlParserOnlyForFiles(@TempDir Path folder) throws IOException, ReflectiveOperationException {
         Path file = Files.writeString(folder.resolve("c.yaml"), "name: a");
-        URL[] path = Stream.of(TextSettings.class, TlsProtocols.class, UserText.class, Logger.class)
+        URL[] path = Stream.of(TextSettings.class, TlsProtocols.class, Logger.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .toArray(URL[]::new);
         try (URLClassLoader loader = new URLClassLoader(path, ClassLoader.getPlatformClassLoader())) {
