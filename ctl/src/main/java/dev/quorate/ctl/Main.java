@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.ChildProcess;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;

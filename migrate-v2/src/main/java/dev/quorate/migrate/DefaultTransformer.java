@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.migrate;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.model.KeyValue;
-import dev.quorate.migrate.store.RawText;
 import dev.quorate.migrate.store.V2Node;
 import dev.quorate.migrate.store.V2Store;
 import java.util.ArrayList;
@@ -30,11 +30,11 @@ record DefaultTransformer(ToLongFunction<V2Node> lease) implements Transformer {
         files.sort(Comparator.comparingLong(V2Node::modifiedIndex)); // the order of the rows in the store
         for (V2Node file : files) {
             keys.accept(new KeyValue(
-                    RawText.toBytes(file.path().substring(V2Store.KEYS.length())),
+                    ByteText.validUtf8(file.path().substring(V2Store.KEYS.length())),
                     file.createdIndex(),
                     file.modifiedIndex(),
                     UNKNOWN_VERSION,
-                    RawText.valid(file.value()),
+                    ByteText.validUtf8(file.value()),
                     lease.applyAsLong(file)));
         }
     }

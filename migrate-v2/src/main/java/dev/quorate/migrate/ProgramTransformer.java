@@ -3,11 +3,11 @@ package dev.quorate.migrate;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.platform.Clock;
-import dev.quorate.migrate.store.RawText;
 import dev.quorate.migrate.store.V2Node;
 import dev.quorate.migrate.store.V2Store;
 import java.io.BufferedInputStream;
@@ -92,11 +92,11 @@ public final class ProgramTransformer implements Transformer {
         String path = node.path().substring(V2Store.KEYS.length());
         json.writeStartObject();
         json.writeStringField(
-                "key", path.isEmpty() ? "/" : RawText.toBytes(path).toUtf8());
+                "key", path.isEmpty() ? "/" : ByteText.validUtf8(path).toUtf8());
         if (node.isDirectory()) {
             json.writeBooleanField("dir", true);
         } else {
-            json.writeStringField("value", RawText.valid(node.value()).toUtf8());
+            json.writeStringField("value", ByteText.validUtf8(node.value()).toUtf8());
         }
         if (node.expiryNanos() != 0) {
             json.writeStringField(

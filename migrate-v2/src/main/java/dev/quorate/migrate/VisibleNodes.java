@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.migrate;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.migrate.Differences.Kind;
 import dev.quorate.migrate.MigrationReport.Omitted;
 import dev.quorate.migrate.MigrationReport.Reason;
-import dev.quorate.migrate.store.RawText;
 import dev.quorate.migrate.store.V2Node;
 import dev.quorate.migrate.store.V2Store;
 import java.util.ArrayDeque;
@@ -33,7 +33,7 @@ final class VisibleNodes {
     VisibleNodes(Bytes prefix, TtlMode ttl, boolean withHidden, Differences differences) {
         this.differences = differences;
         this.withHidden = withHidden;
-        this.prefix = RawText.of(prefix);
+        this.prefix = ByteText.raw(prefix);
         this.ttl = ttl;
     }
 
@@ -86,14 +86,14 @@ final class VisibleNodes {
         if (ttl != TtlMode.LEASE && Leases.expiry(file) != 0) {
             differences.add(Kind.PERMANENT, name);
         }
-        if (!RawText.ofUtf8(V2Store.KEYS + name).equals(file.path())
-                || !RawText.valid(file.value()).equals(file.value())) {
+        if (!ByteText.encode(V2Store.KEYS + name).equals(file.path())
+                || !ByteText.validUtf8(file.value()).equals(file.value())) {
             differences.add(Kind.REPLACED, name);
         }
     }
 
     private static String name(V2Node node) {
-        return RawText.toBytes(node.path().substring(V2Store.KEYS.length())).toUtf8();
+        return ByteText.validUtf8(node.path().substring(V2Store.KEYS.length())).toUtf8();
     }
 
     private boolean overlaps(String directory) {
@@ -101,7 +101,7 @@ final class VisibleNodes {
     }
 
     private void omit(Reason reason, String key) {
-        omitted.add(new Omitted(reason, RawText.toBytes(key).toUtf8()));
+        omitted.add(new Omitted(reason, ByteText.validUtf8(key).toUtf8()));
     }
 
     List<V2Node> selected() {

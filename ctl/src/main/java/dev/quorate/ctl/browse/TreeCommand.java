@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.browse;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.text.KeyText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.PagedRange;
-import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.io.Output;

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.io;
 
-import dev.quorate.api.text.Utf8Text;
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.text.ReadLimit;
+import dev.quorate.api.text.Utf8Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.kv;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
-import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.text.Numbers;
 import dev.quorate.ctl.text.Quoted;
 import dev.quorate.ctl.text.Words;

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.kv;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.Watcher;
-import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;

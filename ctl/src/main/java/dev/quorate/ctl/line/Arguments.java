@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.line;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.platform.DurationText;
-import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.text.Numbers;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.line;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.text.Quoted;
 import java.util.ArrayList;
 import java.util.HashMap;

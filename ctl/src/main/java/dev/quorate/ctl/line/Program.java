@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.line;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.ctl.client.ErrorText;
-import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import java.io.IOException;

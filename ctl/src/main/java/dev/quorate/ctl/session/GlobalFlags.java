@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.session;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.platform.OwnDefault;
 import dev.quorate.api.text.ReadLimit;
 import dev.quorate.api.text.ShellText;
-import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.shell;
 
-import dev.quorate.ctl.io.ByteText;
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.ExitException;
 import dev.quorate.ctl.line.Arguments;

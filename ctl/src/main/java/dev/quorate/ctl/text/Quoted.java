@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.text;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.text.KeyText;
-import dev.quorate.ctl.io.ByteText;
 import org.apiguardian.api.API;
 
 /** Strings in double quotes with Go's escapes, as {@code %q} prints them. */

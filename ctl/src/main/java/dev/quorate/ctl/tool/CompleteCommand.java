@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.tool;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.ctl.client.Client;
-import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Deadline;
 import dev.quorate.ctl.io.ExitException;

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.migrate.store.RawText;
 import dev.quorate.migrate.store.V2Node;
 import dev.quorate.migrate.store.V2Store;
 import java.io.IOException;
@@ -130,7 +130,7 @@ final class StoreJson {
                 if (value != JsonToken.START_OBJECT) {
                     throw problem("a node is expected");
                 }
-                open.push(new Fields(directory, RawText.ofUtf8(name)));
+                open.push(new Fields(directory, ByteText.encode(name)));
             } else if (name.equals("Children")) {
                 readChildren(node, value);
             } else {

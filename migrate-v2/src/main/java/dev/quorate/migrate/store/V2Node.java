@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.migrate.store;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,7 +45,7 @@ public final class V2Node {
     /**
      * Returns the path.
      *
-     * @return {@linkplain RawText raw text}; empty for the root
+     * @return {@linkplain ByteText raw text}; empty for the root
      */
     public String path() {
         List<String> names = new ArrayList<>();
@@ -95,7 +96,7 @@ public final class V2Node {
     /**
      * Returns the name.
      *
-     * @return the last part of the path, {@linkplain RawText raw text}
+     * @return the last part of the path, {@linkplain ByteText raw text}
      */
     public String name() {
         return name;

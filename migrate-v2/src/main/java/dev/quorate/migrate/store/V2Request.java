@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.migrate.store;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoReader;
 import org.apiguardian.api.API;
@@ -34,7 +35,7 @@ public final class V2Request {
         while (reader.next()) {
             switch (reader.field()) {
                 case 2 -> request.method = reader.string();
-                case 3 -> request.path = RawText.of(reader.bytes());
+                case 3 -> request.path = ByteText.raw(reader.bytes());
                 case 4 -> request.value = reader.bytes().compact();
                 case 5 -> request.directory = reader.bool();
                 case 6 -> request.expectedValue = reader.bytes();
@@ -53,7 +54,7 @@ public final class V2Request {
     /**
      * Returns the path.
      *
-     * @return {@linkplain RawText raw text}
+     * @return {@linkplain ByteText raw text}
      */
     public String path() {
         return path;

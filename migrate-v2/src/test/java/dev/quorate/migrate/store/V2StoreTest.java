@@ -3,6 +3,7 @@ package dev.quorate.migrate.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
 import java.util.ArrayList;
@@ -122,7 +123,7 @@ final class V2StoreTest {
     @Test
     void replacesBytesThatAreNotUtf8() {
         byte[] raw = {'a', (byte) 0xFF, (byte) 0xE2, (byte) 0x82, 'b', (byte) 0xED, (byte) 0xA0, (byte) 0x80};
-        assertThat(RawText.valid(Bytes.wrap(raw)).toUtf8()).isEqualTo("a\ufffd\ufffd\ufffdb\ufffd\ufffd\ufffd");
-        assertThat(RawText.toBytes(RawText.ofUtf8("käse 🧀")).toUtf8()).isEqualTo("käse 🧀");
+        assertThat(ByteText.validUtf8(Bytes.wrap(raw)).toUtf8()).isEqualTo("a\ufffd\ufffd\ufffdb\ufffd\ufffd\ufffd");
+        assertThat(ByteText.validUtf8(ByteText.encode("käse 🧀")).toUtf8()).isEqualTo("käse 🧀");
     }
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.ctl;
 
-import dev.quorate.ctl.io.ByteText;
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.ctl.text.Words;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.ctl;
 
+import dev.quorate.api.bytes.ByteText;
 import dev.quorate.ctl.Programs;
-import dev.quorate.ctl.io.ByteText;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Output;
 import dev.quorate.ctl.io.Resources;

@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.ctl.io;
+package dev.quorate.api.bytes;
 
-import dev.quorate.api.bytes.Bytes;
 import java.nio.charset.StandardCharsets;
 import org.apiguardian.api.API;
 
 /**
  * Strings with one character per byte.
  *
- * <p>Arguments and input lines contain keys and values, which may be any bytes, but they are parsed like text. In this
- * form no byte is lost, whatever the locale. Such strings are called raw.
+ * <p>Arguments, input lines and the paths of a v2 store may be any bytes, but they are parsed like text. In this form
+ * no byte is lost, whatever the locale, and the natural order is the byte order. Such strings are called raw.
  */
 @API(status = API.Status.INTERNAL)
 public final class ByteText {
@@ -46,6 +45,29 @@ public final class ByteText {
     /** Encodes text in UTF-8 as a raw string. */
     public static String encode(String text) {
         return isAscii(text) ? text : new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns the bytes of a raw string, made {@linkplain #validUtf8(Bytes) valid}. */
+    public static Bytes validUtf8(String raw) {
+        return validUtf8(bytes(raw));
+    }
+
+    /**
+     * Replaces each byte that is not part of a valid UTF-8 sequence by U+FFFD. etcd does this to all v2 data that it
+     * writes as JSON: in responses, in snapshots, and when its {@code etcdctl migrate} copies them.
+     *
+     * @return the same object if they are valid UTF-8
+     */
+    public static Bytes validUtf8(Bytes bytes) {
+        String lossless = LosslessUtf8.decode(bytes);
+        StringBuilder text = null;
+        for (int i = 0; i < lossless.length(); i++) {
+            if (LosslessUtf8.isRawByte(lossless, i)) {
+                text = text == null ? new StringBuilder(lossless) : text;
+                text.setCharAt(i, '\uFFFD');
+            }
+        }
+        return text == null ? bytes : Bytes.utf8(text.toString());
     }
 
     private static boolean isAscii(String text) {
