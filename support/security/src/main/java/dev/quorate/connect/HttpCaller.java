@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * HTTP/1.1 client on {@link Sockets}. It follows redirects, and keeps one idle connection for the next {@code GET}.
  * Other requests get a new connection, because they must not be repeated. Thread-safe.
+ *
+ * <p>The JDK's {@code HttpClient} cannot replace it: that client has no timeout for a response body that falls silent,
+ * and rejects host names with an underscore.
  */
 @API(status = API.Status.INTERNAL)
 public final class HttpCaller implements AutoCloseable {
