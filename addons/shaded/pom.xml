@@ -21,7 +21,6 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-security</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-storage-bbolt</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-keys-v2</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-peer</artifactId><scope>runtime</scope></dependency>
     <!-- Copied into the jar. Optional, so that no dependent gets them, in this build too. -->
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-grpc</artifactId><scope>runtime</scope><optional>true</optional></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-transport-vertx-http</artifactId><scope>runtime</scope><optional>true</optional></dependency>
@@ -55,6 +54,7 @@
               <artifactSet>
                 <includes>
                   <include>dev.quorate:quorate-transport-grpc</include>
+                  <include>dev.quorate:quorate-transport-peer</include>
                   <include>dev.quorate:quorate-transport-vertx-http</include>
                   <include>dev.quorate:quorate-wire</include>
                   <include>com.fasterxml.jackson.core:*</include>
@@ -102,6 +102,7 @@
               <relocations>
                 <relocation><pattern>dev.quorate.transport.grpc</pattern><shadedPattern>dev.quorate.shaded.transport.grpc</shadedPattern></relocation>
                 <relocation><pattern>dev.quorate.transport.http</pattern><shadedPattern>dev.quorate.shaded.transport.http</shadedPattern></relocation>
+                <relocation><pattern>dev.quorate.transport.peer</pattern><shadedPattern>dev.quorate.shaded.transport.peer</shadedPattern></relocation>
                 <relocation><pattern>dev.quorate.wire</pattern><shadedPattern>dev.quorate.shaded.wire</shadedPattern></relocation>
                 <relocation><pattern>com.fasterxml</pattern><shadedPattern>dev.quorate.shaded.com.fasterxml</shadedPattern></relocation>
                 <relocation><pattern>com.google</pattern><shadedPattern>dev.quorate.shaded.com.google</shadedPattern></relocation>

@@ -18,6 +18,7 @@ import dev.quorate.transport.http.socket.SocketTransport;
 import dev.quorate.transport.http.status.ProxyRoutes;
 import dev.quorate.transport.http.status.StatusRoutes;
 import dev.quorate.transport.http.tls.TlsOptions;
+import dev.quorate.transport.peer.ConnectionSslContext;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
@@ -138,7 +139,7 @@ public final class VertxMetricsEndpoint implements MetricsEndpoint {
                         .createHttpServer(options)
                         .connectionHandler(connections::opened)
                         .exceptionHandler(failure -> LOG.atDebug()
-                                .addKeyValue("error", TlsOptions.reasonOf(failure))
+                                .addKeyValue("error", ConnectionSslContext.reasonOf(failure))
                                 .log("metrics connection failed"))
                         .invalidRequestHandler(HttpExchange::reject)
                         .requestHandler(request -> {

@@ -5,6 +5,7 @@ import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.grpc.socket.KeepAliveOptions;
+import dev.quorate.transport.peer.ConnectionSslContext;
 import dev.quorate.transport.peer.HostResolver;
 import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
@@ -50,7 +51,10 @@ final class ChannelFactory {
     ChannelFactory(PeerEventLoop loop, @Nullable PeerTls tls, long connectNanos, String localAddress) {
         this.loop = loop;
         resolver = new HostResolver(InetAddress::getAllByName, loop::fail);
-        this.tls = tls == null ? null : SslContexts.client(tls);
+        this.tls = tls == null
+                ? null
+                : new ConnectionSslContext(
+                        tls.client(), true, false, tls.versions(), tls.cipherSuites(), TlsNegotiator.HTTP2);
         connectMillis = Math.clamp(TimeUnit.NANOSECONDS.toMillis(connectNanos), 1, Integer.MAX_VALUE);
         this.localAddress = localAddress.isEmpty()
                 ? null

@@ -63,8 +63,7 @@ final class PeerServer {
             KeepAliveOptions.timers().forEach(timer -> builder.withChildOption(timer, TcpKeepAlive.SECONDS));
         }
         if (url.tls() && tls != null) {
-            builder.protocolNegotiator(new TlsNegotiator(
-                    SslContexts.server(tls), context.channels().resolver()));
+            builder.protocolNegotiator(new TlsNegotiator(tls, context.channels().resolver()));
         }
         try {
             return builder.build().start();

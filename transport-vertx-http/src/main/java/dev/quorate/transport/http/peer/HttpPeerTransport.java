@@ -13,6 +13,7 @@ import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.http.tls.TlsOptions;
 import dev.quorate.transport.peer.AbstractPeerTransport;
+import dev.quorate.transport.peer.ConnectionSslContext;
 import dev.quorate.transport.peer.SnapshotSender;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -108,7 +109,7 @@ final class HttpPeerTransport extends AbstractPeerTransport<HttpPeer> implements
                 .createHttpServer(options)
                 .connectionHandler(PeerNetwork::ignoreFailure)
                 .exceptionHandler(failure -> LOG.atDebug()
-                        .addKeyValue("error", TlsOptions.reasonOf(failure))
+                        .addKeyValue("error", ConnectionSslContext.reasonOf(failure))
                         .log("peer connection failed"))
                 .requestHandler(server::serve)
                 .listen(address)

@@ -1,44 +1,68 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.transport.http.tls;
+package dev.quorate.transport.peer;
 
 import dev.quorate.api.text.AddressText;
+import dev.quorate.api.text.FailureText;
+import dev.quorate.log.Logs;
+import dev.quorate.log.Repeats;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSessionContext;
+import org.apiguardian.api.API;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
-/** Uses a new context of the JDK for each connection. Thread-safe. */
-final class ConnectionSslContext extends SslContext {
+/**
+ * TLS for Netty with a new context of the JDK for each connection. Clients check that the certificate belongs to the
+ * host that they dialled, unless the trust manager of the context does so itself. Thread-safe.
+ */
+@API(status = API.Status.INTERNAL)
+public final class ConnectionSslContext extends SslContext {
+    private static final Logger LOG = Logs.of(ConnectionSslContext.class);
+
+    /** Start of the message by which the JDK reports an alert of TLS. */
+    private static final String RECEIVED_ALERT = "Received fatal alert: ";
+
     private final Supplier<JdkSslContext> contexts;
     private final JdkSslContext first;
     private final BiConsumer<String, Throwable> rejected;
 
-    ConnectionSslContext(
+    /**
+     * Creates the context of a client or a server.
+     *
+     * @param clientAuth whether a server requires certificates of its clients
+     */
+    public ConnectionSslContext(
             Supplier<SSLContext> contexts,
             boolean client,
-            ClientAuth clientAuth,
+            boolean clientAuth,
             List<String> versions,
-            List<String> cipherSuites) {
+            List<String> cipherSuites,
+            ApplicationProtocolConfig alpn) {
         this.contexts = () -> new JdkSslContext(
                 contexts.get(),
                 client,
                 cipherSuites,
                 SupportedCipherSuiteFilter.INSTANCE,
-                ApplicationProtocolConfig.DISABLED,
-                clientAuth,
+                alpn,
+                clientAuth ? ClientAuth.REQUIRE : ClientAuth.NONE,
                 versions.toArray(String[]::new),
                 false);
         first = this.contexts.get();
@@ -51,9 +75,49 @@ final class ConnectionSslContext extends SslContext {
         this.rejected = rejected;
     }
 
-    /** Returns a copy that reports each failed handshake, with the remote address. */
-    ConnectionSslContext reportingTo(BiConsumer<String, Throwable> listener) {
-        return new ConnectionSslContext(this, listener);
+    /**
+     * Returns a copy that logs each failed handshake, with the remote address.
+     *
+     * @param endpoint name of the port in the log, such as {@code peer}
+     */
+    public ConnectionSslContext loggingRejections(String endpoint) {
+        Repeats repeats = new Repeats(); // peers and scrapers retry
+        return new ConnectionSslContext(
+                this,
+                (remote, failure) -> LOG.atLevel(
+                                FailureText.isClosedConnection(failure)
+                                        ? Level.DEBUG
+                                        : repeats.levelOf(reasonOf(failure)))
+                        .addKeyValue("remote-addr", remote)
+                        .addKeyValue("error", reasonOf(failure))
+                        .log("rejected connection on " + endpoint + " endpoint"));
+    }
+
+    /**
+     * Returns the reason of a failed connection for log messages. If the other side has refused the certificate, it is
+     * the text of etcd.
+     *
+     * @param failure exception of the connection
+     */
+    public static String reasonOf(Throwable failure) {
+        if (failure instanceof NotSslRecordException) { // its message may contain the bytes of the request
+            return "tls: first record does not look like a TLS handshake";
+        }
+        Throwable rejection = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(8)
+                .filter(link ->
+                        Objects.requireNonNullElse(link.getMessage(), "").contains("x509: "))
+                .findFirst()
+                .orElse(failure); // Vert.x wraps the reason for which a certificate was rejected
+        String text = FailureText.of(rejection);
+        int alert = text.indexOf(RECEIVED_ALERT);
+        if (alert < 0) {
+            return text;
+        }
+        String name = text.substring(alert + RECEIVED_ALERT.length());
+        boolean certificate =
+                name.equals("certificate_unknown"); // the alert that the JDK sends for any refused certificate
+        return "remote error: tls: " + (certificate ? "bad certificate" : name.replace('_', ' '));
     }
 
     @Override
