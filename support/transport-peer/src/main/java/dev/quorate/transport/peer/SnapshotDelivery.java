@@ -77,4 +77,13 @@ public final class SnapshotDelivery {
                         "incoming-snapshot-index",
                         message.snapshot() == null ? 0 : message.snapshot().index());
     }
+
+    /** Logs that a snapshot was rejected before its delivery. */
+    public static void warn(LocalIdentity identity, String text, long senderId, String error) {
+        LOG.atWarn()
+                .addKeyValue("local-member-id", identity.memberId())
+                .addKeyValue("remote-snapshot-sender-id", Long.toHexString(senderId))
+                .addKeyValue("error", error)
+                .log(text);
+    }
 }

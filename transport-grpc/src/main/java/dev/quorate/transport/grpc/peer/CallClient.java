@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Calls other members. Tries the next address only if the request was not sent, because it must not be executed twice.
- * Confined to the event loop.
+ * Thread-safe; each call runs on the event loop.
  */
 final class CallClient {
     private final PeerEventLoop loop;
@@ -42,11 +42,13 @@ final class CallClient {
     CompletableFuture<Answer> call(
             CallChannel callChannel, List<PeerUrl> urls, String name, Bytes request, long timeoutNanos) {
         Call call = new Call(callChannel, encode(name, request));
-        Future<?> timer = loop.schedule(timeoutNanos, () -> call.timeOut(timeoutNanos));
-        call.result.whenComplete((answer, failure) -> timer.cancel(false));
-        channels.resolveAll(urls)
-                .whenComplete((addresses, failure) -> loop.execute(
-                        () -> call.begin(failure == null ? callChannel.preferConnected(addresses) : List.of(), 0)));
+        loop.submit(() -> {
+            Future<?> timer = loop.schedule(timeoutNanos, () -> call.timeOut(timeoutNanos));
+            call.result.whenComplete((answer, failure) -> timer.cancel(false));
+            channels.resolveAll(urls)
+                    .whenComplete((addresses, failure) -> loop.execute(
+                            () -> call.begin(failure == null ? callChannel.preferConnected(addresses) : List.of(), 0)));
+        });
         return call.result;
     }
 

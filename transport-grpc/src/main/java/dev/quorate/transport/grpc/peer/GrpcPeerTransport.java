@@ -7,6 +7,7 @@ import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerSettings;
+import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.AbstractPeerTransport;
 import dev.quorate.transport.peer.Nanos;
@@ -15,7 +16,6 @@ import io.grpc.Server;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -146,16 +146,8 @@ final class GrpcPeerTransport extends AbstractPeerTransport<GrpcPeer> {
 
     @Override
     protected CompletionStage<Bytes> call(GrpcPeer peer, String name, Bytes request, long timeoutNanos) {
-        CompletableFuture<Bytes> response = new CompletableFuture<>();
-        execute(() -> new CallClient(context().loop(), context().channels(), identity)
+        return new CallClient(context().loop(), context().channels(), identity)
                 .call(peer.callChannel(), peer.urls(), name, request, timeoutNanos)
-                .whenComplete((answer, failure) -> {
-                    if (failure == null) {
-                        response.complete(answer.body());
-                    } else {
-                        response.completeExceptionally(failure);
-                    }
-                }));
-        return response;
+                .thenApply(Answer::body);
     }
 }

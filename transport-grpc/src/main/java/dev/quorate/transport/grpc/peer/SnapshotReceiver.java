@@ -5,7 +5,6 @@ import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageBytes;
@@ -17,7 +16,6 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Receives one snapshot: the event loop receives the chunks, a thread of its own passes the content to the receiver.
@@ -25,7 +23,6 @@ import org.slf4j.Logger;
  * <p>Source: etcd v3.7.1, {@code snapshotHandler} in {@code rafthttp/http.go}.
  */
 final class SnapshotReceiver extends ServerCall.Listener<EncodedMessage> implements IncomingSnapshots.Transfer {
-    private static final Logger LOG = Logs.of(SnapshotReceiver.class);
 
     private static final int UNREAD_CHUNKS_MAX = 8;
 
@@ -69,7 +66,7 @@ final class SnapshotReceiver extends ServerCall.Listener<EncodedMessage> impleme
         try {
             read(new ProtoReader(chunk.bytes()));
         } catch (MalformedProtoException e) {
-            warn("failed to decode Raft message", FailureText.of(e));
+            SnapshotDelivery.warn(context.identity(), "failed to decode Raft message", senderId, FailureText.of(e));
             content.abort("malformed data");
             close(Status.INVALID_ARGUMENT.withDescription("failed to decode raft message (" + FailureText.of(e) + ")"));
         }
@@ -88,7 +85,11 @@ final class SnapshotReceiver extends ServerCall.Listener<EncodedMessage> impleme
 
     private void start(Message first) {
         if (message != null || first.type() != MessageType.SNAPSHOT || first.snapshot() == null) {
-            warn("unexpected Raft message type", first.type().wireName());
+            SnapshotDelivery.warn(
+                    context.identity(),
+                    "unexpected Raft message type",
+                    senderId,
+                    first.type().wireName());
             content.abort("wrong raft message type");
             close(Status.INVALID_ARGUMENT.withDescription("wrong raft message type"));
             return;
@@ -192,13 +193,5 @@ final class SnapshotReceiver extends ServerCall.Listener<EncodedMessage> impleme
             Status response = status;
             context.loop().submit(() -> close(response));
         }
-    }
-
-    private void warn(String text, String error) {
-        LOG.atWarn()
-                .addKeyValue("local-member-id", context.identity().memberId())
-                .addKeyValue("remote-snapshot-sender-id", Long.toHexString(senderId))
-                .addKeyValue("error", error)
-                .log(text);
     }
 }

@@ -4,7 +4,6 @@ package dev.quorate.transport.http.peer;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.MessageBytes;
@@ -15,7 +14,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.Optional;
-import org.slf4j.Logger;
 
 /**
  * Receives one snapshot, on a thread of its own.
@@ -23,7 +21,6 @@ import org.slf4j.Logger;
  * <p>Source: etcd v3.7.1, {@code snapshotHandler} in {@code rafthttp/http.go}.
  */
 final class SnapshotReceiver implements Runnable, IncomingSnapshots.Transfer {
-    private static final Logger LOG = Logs.of(SnapshotReceiver.class);
 
     /** As in etcd. Applies to the message only; the content after it has no limit. */
     private static final long MESSAGE_BYTES_MAX = 64L << 20;
@@ -74,12 +71,16 @@ final class SnapshotReceiver implements Runnable, IncomingSnapshots.Transfer {
         try {
             message = readMessage();
         } catch (IOException | MalformedProtoException e) {
-            warn("failed to decode Raft message", 0, FailureText.of(e));
+            SnapshotDelivery.warn(context.identity(), "failed to decode Raft message", 0, FailureText.of(e));
             respond(PeerResponses.BAD_REQUEST, "failed to decode raft message (" + FailureText.of(e) + ")");
             return;
         }
         if (message.type() != MessageType.SNAPSHOT || message.snapshot() == null) {
-            warn("unexpected Raft message type", message.from(), message.type().wireName());
+            SnapshotDelivery.warn(
+                    context.identity(),
+                    "unexpected Raft message type",
+                    message.from(),
+                    message.type().wireName());
             respond(PeerResponses.BAD_REQUEST, "wrong raft message type");
             return;
         }
@@ -122,13 +123,5 @@ final class SnapshotReceiver implements Runnable, IncomingSnapshots.Transfer {
             response.putHeader("Connection", "close"); // the rest of the body is not read
             PeerResponses.text(response, status, text);
         });
-    }
-
-    private void warn(String text, long from, String error) {
-        LOG.atWarn()
-                .addKeyValue("local-member-id", context.identity().memberId())
-                .addKeyValue("remote-snapshot-sender-id", Long.toHexString(from))
-                .addKeyValue("error", error)
-                .log(text);
     }
 }
