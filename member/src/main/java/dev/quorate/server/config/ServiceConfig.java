@@ -53,24 +53,6 @@ public record ServiceConfig(
             LeaseConfig leases,
             CompactionConfig compaction,
             AuthConfig auth) {
-        this(quotaBytes, requestBytesMax, txnOpsMax, watchProgressInterval, leases, compaction, auth, 0);
-    }
-
-    /**
-     * Creates settings without prefix quotas.
-     *
-     * @deprecated use {@link #DEFAULTS} and the {@code with} methods
-     */
-    @Deprecated
-    public ServiceConfig(
-            long quotaBytes,
-            int requestBytesMax,
-            int txnOpsMax,
-            Duration watchProgressInterval,
-            LeaseConfig leases,
-            CompactionConfig compaction,
-            AuthConfig auth,
-            long memoryBytes) {
         this(
                 quotaBytes,
                 requestBytesMax,
@@ -79,7 +61,7 @@ public record ServiceConfig(
                 leases,
                 compaction,
                 auth,
-                memoryBytes,
+                0,
                 Optional.empty());
     }
 
