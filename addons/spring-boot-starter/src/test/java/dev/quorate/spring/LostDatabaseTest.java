@@ -55,8 +55,8 @@ class LostDatabaseTest {
             assertThat(folder).isDirectoryNotContaining(other -> !other.equals(file));
         }
         String url = TestPostgres.shared().createDatabase().url();
-        var flags = TextSettings.of(Map.of("database-url", url)).resultFor(MemberConfig.DEFAULTS);
-        new DatabaseRestore(flags.database(), false, 0, false).run(file, share -> {});
+        MemberConfig config = TextSettings.of(Map.of("database-url", url)).applyTo(MemberConfig.DEFAULTS);
+        new DatabaseRestore(config, false, 0, false).run(file, share -> {});
         try (Quorate restored =
                 Quorate.builder(url).timeLimit(Duration.ofMinutes(1)).open()) {
             assertThat(restored.get("greeting").map(Entry::text)).contains("hello");

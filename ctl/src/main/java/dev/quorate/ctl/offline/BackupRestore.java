@@ -11,7 +11,7 @@ import dev.quorate.server.backup.RestoreContext;
 import dev.quorate.server.backup.RestorePoint;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.store.BackupStore;
-import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.offline.BackupFetch;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
@@ -64,7 +64,7 @@ final class BackupRestore {
     }
 
     void fetch() throws IOException {
-        if (arguments.count() != 2 || BackupConfig.isUrl(arguments.text(1))) {
+        if (arguments.count() != 2 || ConfigRules.isUrl(arguments.text(1))) {
             throw ExitException.badArguments("backup fetch expects two arguments <location> <file>");
         }
         Path file = Path.of(arguments.text(1));

@@ -11,8 +11,8 @@ import dev.quorate.ctl.line.Arguments;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
 import dev.quorate.server.config.InitialCluster;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.UrlLists;
-import dev.quorate.server.config.text.DatabaseFlags;
 import dev.quorate.server.offline.DatabaseRestore;
 import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
@@ -178,11 +178,11 @@ final class SnapshotRestoreCommand {
         boolean dryRun = arguments.bool("dry-run");
         Failures.report("", "", () -> {
             SnapshotRestore.warningFor(file).ifPresent(text -> console.err().println("warning: " + text));
-            DatabaseFlags flags =
-                    DatabaseFlags.of(DATABASE_FLAGS.stream().collect(Collectors.toMap(flag -> flag, arguments::text)));
+            MemberConfig config = MemberConfig.DEFAULTS.withTexts(
+                    DATABASE_FLAGS.stream().collect(Collectors.toMap(flag -> flag, arguments::text)));
             Progress progress = new Progress(console, "restore");
             long fileBytes = Files.size(file);
-            DatabaseRestore.Result result = new DatabaseRestore(flags, arguments.bool("skip-hash-check"), bump, dryRun)
+            DatabaseRestore.Result result = new DatabaseRestore(config, arguments.bool("skip-hash-check"), bump, dryRun)
                     .run(file, share -> progress.update((long) (share * fileBytes), fileBytes));
             progress.end();
             console.err()

@@ -6,25 +6,39 @@ import dev.quorate.api.discovery.ServiceEndpoint;
 import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.security.TlsProvider;
 import dev.quorate.proxy.EndpointDiscovery;
-import dev.quorate.server.config.text.Declarations;
+import dev.quorate.server.config.Declarations;
+import dev.quorate.server.config.Setting;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 
 /** Flags of both proxies: their own address, and how they find the members. */
 record EndpointFlags(String listenAddress, List<String> endpoints, String domain, String service, boolean insecure) {
     static final String DEFAULT_ADDRESS = "127.0.0.1:23790";
 
-    static EndpointFlags read(Declarations in) {
+    static final Declarations ALL = new Declarations();
+    private static final Setting<String> LISTEN_ADDR =
+            ALL.flag("listen-addr", "Address to listen on.").text(DEFAULT_ADDRESS);
+    private static final Setting<List<String>> ENDPOINTS = ALL.flag(
+                    "endpoints", "Comma-separated client endpoints of the members.")
+            .list("127.0.0.1:2379");
+    private static final Setting<String> DISCOVERY_SRV = ALL.flag(
+                    "discovery-srv", "DNS domain whose SRV records list the endpoints.")
+            .text("");
+    private static final Setting<String> DISCOVERY_SRV_NAME = ALL.flag(
+                    "discovery-srv-name", "Suffix of the service name in the SRV records.")
+            .text("");
+    private static final Setting<Boolean> INSECURE_DISCOVERY = ALL.flag(
+                    "insecure-discovery", "Use endpoints from SRV records without verifying their certificates.")
+            .bool(false);
+
+    static EndpointFlags read(Map<String, String> given) {
         return new EndpointFlags(
-                in.flag("listen-addr", "Address to listen on.").text(DEFAULT_ADDRESS),
-                nonEmpty(in.flag("endpoints", "Comma-separated client endpoints of the members.")
-                        .list(List.of("127.0.0.1:2379"))),
-                in.flag("discovery-srv", "DNS domain whose SRV records list the endpoints.")
-                        .text(""),
-                in.flag("discovery-srv-name", "Suffix of the service name in the SRV records.")
-                        .text(""),
-                in.flag("insecure-discovery", "Use endpoints from SRV records without verifying their certificates.")
-                        .bool(false));
+                LISTEN_ADDR.valueIn(given),
+                nonEmpty(ENDPOINTS.valueIn(given)),
+                DISCOVERY_SRV.valueIn(given),
+                DISCOVERY_SRV_NAME.valueIn(given),
+                INSECURE_DISCOVERY.valueIn(given));
     }
 
     static List<String> nonEmpty(List<String> texts) {

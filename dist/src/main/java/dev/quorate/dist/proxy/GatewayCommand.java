@@ -6,7 +6,8 @@ import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.text.AddressText;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.proxy.tcp.TcpGateway;
-import dev.quorate.server.config.text.Declarations;
+import dev.quorate.server.config.Declarations;
+import dev.quorate.server.config.Setting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +16,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Starts the TCP gateway.
@@ -22,16 +24,20 @@ import java.util.List;
  * <p>Source: etcd v3.7.1, {@code server/etcdmain/gateway.go}; the messages are those of etcd.
  */
 final class GatewayCommand implements ProxyCommands.Command {
-    private final EndpointFlags flags;
-    private final String caFile;
-    private final Duration retryDelay;
+    static final Declarations ALL = new Declarations(EndpointFlags.ALL);
+    private static final Setting<String> TRUSTED_CA_FILE = ALL.flag(
+                    "trusted-ca-file", "CA bundle for verifying the endpoints found in SRV records.")
+            .text("");
+    private static final Setting<Duration> RETRY_DELAY = ALL.flag(
+                    "retry-delay", "Delay before retrying an unreachable endpoint.")
+            .duration(Duration.ofMinutes(1));
 
-    GatewayCommand(Declarations in) {
-        flags = EndpointFlags.read(in);
-        caFile = in.flag("trusted-ca-file", "CA bundle for verifying the endpoints found in SRV records.")
-                .text("");
-        retryDelay = in.flag("retry-delay", "Delay before retrying an unreachable endpoint.")
-                .duration(Duration.ofMinutes(1));
+    private final Map<String, String> given;
+    private final EndpointFlags flags;
+
+    GatewayCommand(Map<String, String> given) {
+        this.given = given;
+        flags = EndpointFlags.read(given);
     }
 
     @Override
@@ -41,7 +47,7 @@ final class GatewayCommand implements ProxyCommands.Command {
 
     @Override
     public AutoCloseable start(FaultHandler failure) throws IOException {
-        List<ServiceEndpoint> endpoints = flags.discover(caFile);
+        List<ServiceEndpoint> endpoints = flags.discover(TRUSTED_CA_FILE.valueIn(given));
         if (endpoints.isEmpty()) {
             endpoints = configured(flags.endpoints());
         }
@@ -52,7 +58,7 @@ final class GatewayCommand implements ProxyCommands.Command {
         for (ServiceEndpoint endpoint : endpoints) {
             requireOther(endpoint, address, flags.listenAddress());
         }
-        return TcpGateway.start(address, endpoints, retryDelay, new SecureRandom());
+        return TcpGateway.start(address, endpoints, RETRY_DELAY.valueIn(given), new SecureRandom());
     }
 
     /** Reads addresses with or without a scheme, which does not matter to the gateway. */

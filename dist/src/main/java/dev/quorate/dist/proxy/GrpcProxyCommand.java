@@ -22,9 +22,9 @@ import dev.quorate.proxy.MemberTls;
 import dev.quorate.proxy.ProxySettings;
 import dev.quorate.proxy.cluster.ConnectionSettings;
 import dev.quorate.proxy.service.ServiceOptions;
-import dev.quorate.server.config.ClientConfig;
-import dev.quorate.server.config.text.Declarations;
-import dev.quorate.server.config.text.NetworkFlags;
+import dev.quorate.server.config.Declarations;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.Setting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -50,124 +50,134 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
 
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
+    static final Declarations ALL = new Declarations(EndpointFlags.ALL)
+            .add(
+                    Flags.CORS,
+                    Flags.HOST_WHITELIST,
+                    Flags.MAX_CONCURRENT_STREAMS,
+                    Flags.GRPC_KEEPALIVE_MIN_TIME,
+                    Flags.GRPC_KEEPALIVE_INTERVAL,
+                    Flags.GRPC_KEEPALIVE_TIMEOUT);
+    private static final Setting<Duration> ENDPOINTS_AUTO_SYNC_INTERVAL = ALL.flag(
+                    "endpoints-auto-sync-interval",
+                    "Interval for refreshing the endpoints from the member list; 0 disables it.")
+            .duration(Duration.ZERO);
+    private static final Setting<Duration> DIAL_KEEPALIVE_TIME = ALL.flag(
+                    "dial-keepalive-time", "Idle time before a keepalive ping to a member; 0 disables it.")
+            .duration(Duration.ZERO);
+    private static final Setting<Duration> DIAL_KEEPALIVE_TIMEOUT = ALL.flag(
+                    "dial-keepalive-timeout", "Timeout for a keepalive ping to a member.")
+            .duration(Duration.ofSeconds(20));
+    private static final Setting<Boolean> PERMIT_WITHOUT_STREAM = ALL.flag(
+                    "permit-without-stream", "Send keepalive pings even if no call is active.")
+            .bool(false);
+    private static final Setting<Integer> MAX_SEND_BYTES = ALL.flag(
+                    "max-send-bytes", "Maximum size of a request to a member, in bytes.")
+            .number(1_572_864);
+    private static final Setting<Integer> MAX_RECV_BYTES = ALL.flag(
+                    "max-recv-bytes", "Maximum size of a response from a member, in bytes.")
+            .number(Integer.MAX_VALUE);
+    private static final Setting<String> CERT = ALL.flag(
+                    "cert", "Client certificate file for connecting to members. Must have no common name (CN).")
+            .text("");
+    private static final Setting<String> KEY =
+            ALL.flag("key", "Private key file for --cert.").text("");
+    private static final Setting<String> CACERT =
+            ALL.flag("cacert", "CA bundle for verifying the members.").text("");
+    private static final Setting<Boolean> INSECURE_SKIP_TLS_VERIFY = ALL.flag(
+                    "insecure-skip-tls-verify", "Do not verify member certificates. For tests only.")
+            .bool(false);
+    private static final Setting<String> NAMESPACE = ALL.flag(
+                    "namespace", "Prefix to add to all keys in client requests.")
+            .text("");
+    private static final Setting<String> EXPERIMENTAL_LEASING_PREFIX = ALL.flag(
+                    "experimental-leasing-prefix",
+                    "Serve linearizable reads from a cache, and record ownership of the cached keys under this prefix.")
+            .text("");
+    private static final Setting<Boolean> EXPERIMENTAL_SERIALIZABLE_ORDERING = ALL.flag(
+                    "experimental-serializable-ordering",
+                    "Never answer a read at an older revision than an earlier read.")
+            .bool(false);
+    private static final Setting<String> ADVERTISE_CLIENT_URL = ALL.flag(
+                    "advertise-client-url",
+                    "Proxy address to report in member lists. If empty, the real members are listed.")
+            .text(EndpointFlags.DEFAULT_ADDRESS);
+    private static final Setting<String> RESOLVER_PREFIX = ALL.flag(
+                    "resolver-prefix", "Key prefix under which the proxies of a cluster register themselves.")
+            .text("");
+    private static final Setting<Integer> RESOLVER_TTL = ALL.flag(
+                    "resolver-ttl", "TTL of the proxy's registration, in seconds.")
+            .number(0);
+    private static final Setting<String> METRICS_ADDR = ALL.flag(
+                    "metrics-addr", "URL of an additional port for metrics and health checks.")
+            .text("");
+    private static final Setting<Boolean> AUTO_TLS = ALL.flag(
+                    "auto-tls", "Serve clients over TLS with a self-signed certificate.")
+            .bool(false);
+    private static final Setting<Integer> SELF_SIGNED_CERT_VALIDITY = ALL.flag(
+                    "self-signed-cert-validity", "Validity of the self-signed certificate, in years.")
+            .unsigned(1);
+    private static final Setting<String> DATA_DIR =
+            ALL.flag("data-dir", "Directory for the self-signed certificate.").text("default.proxy");
+    private static final Setting<String> TLS_MIN_VERSION = ALL.flag(
+                    "tls-min-version", "Minimum TLS version for clients: TLS1.2 or TLS1.3.")
+            .text("TLS1.2");
+    private static final Setting<String> TLS_MAX_VERSION = ALL.flag(
+                    "tls-max-version", "Maximum TLS version for clients: TLS1.2 or TLS1.3.")
+            .text("");
+    private static final Setting<List<String>> LISTEN_CIPHER_SUITES = ALL.flag(
+                    "listen-cipher-suites", "Comma-separated cipher suites for client connections.")
+            .list();
+    private static final Setting<Boolean> EXPERIMENTAL_ENABLE_GRPC_LOGGING =
+            ALL.flag("experimental-enable-grpc-logging", "Log all requests.").bool(false);
+    private static final Setting<Boolean> DEBUG =
+            ALL.flag("debug", "Log debug messages.").bool(false);
+    private static final Setting<Boolean> ENABLE_PPROF = ALL.flag(
+                    "enable-pprof", "No effect: profile the JVM with its own tools.")
+            .bool(false);
+    private static final Setting<String> CERT_FILE = ALL.flag(
+                    "cert-file", "Server certificate file for client connections.")
+            .text("");
+    private static final Setting<String> KEY_FILE =
+            ALL.flag("key-file", "Private key file for --cert-file.").text("");
+    private static final Setting<String> TRUSTED_CA_FILE = ALL.flag(
+                    "trusted-ca-file", "CA bundle for verifying clients, which must then present a certificate (mTLS).")
+            .text("");
+    private static final Setting<String> CLIENT_CRL_FILE = ALL.flag(
+                    "client-crl-file", "Certificate revocation list (CRL) for clients.")
+            .text("");
+
+    private final Map<String, String> given;
     private final EndpointFlags flags;
     private final TlsFiles files;
     private final HttpSettings http;
-    private final long streamsMax;
     private final KeepAlive keepAlive;
-    private final Duration syncInterval;
-    private final Duration pingInterval;
-    private final Duration pingTimeout;
-    private final boolean pingsWithoutCalls;
-    private final int sendBytesMax;
-    private final int receiveBytesMax;
-    private final String memberCert;
-    private final String memberKey;
-    private final String memberCaFile;
-    private final boolean skipsVerification;
-    private final String namespace;
-    private final String leasingPrefix;
-    private final boolean ordered;
-    private final String advertiseUrl;
-    private final String resolverPrefix;
-    private final int resolverTtlSeconds;
-    private final String metricsUrl;
-    private final boolean autoTls;
-    private final int selfSignedYears;
-    private final String dataDir;
-    private final String tlsVersionMin;
-    private final String tlsVersionMax;
-    private final List<String> cipherSuites;
-    private final boolean logsCalls;
-    private final boolean debug;
-    private final boolean profiling;
 
-    GrpcProxyCommand(Declarations in) {
-        flags = EndpointFlags.read(in);
-        files = files(in);
+    GrpcProxyCommand(Map<String, String> given) {
+        this.given = given;
+        flags = EndpointFlags.read(given);
+        files = files(given);
         http = new HttpSettings(
-                List.of(), NetworkFlags.origins(in, Set.of()), NetworkFlags.hosts(in, Set.of()), false, false);
-        streamsMax = NetworkFlags.concurrentStreams(in, ClientConfig.DEFAULTS.concurrentStreamsMax());
-        keepAlive = NetworkFlags.keepAlive(in, KeepAlive.DEFAULTS);
-        syncInterval = in.flag(
-                        "endpoints-auto-sync-interval",
-                        "Interval for refreshing the endpoints from the member list; 0 disables it.")
-                .duration(Duration.ZERO);
-        pingInterval = in.flag("dial-keepalive-time", "Idle time before a keepalive ping to a member; 0 disables it.")
-                .duration(Duration.ZERO);
-        pingTimeout = in.flag("dial-keepalive-timeout", "Timeout for a keepalive ping to a member.")
-                .duration(Duration.ofSeconds(20));
-        pingsWithoutCalls = in.flag("permit-without-stream", "Send keepalive pings even if no call is active.")
-                .bool(false);
-        sendBytesMax = in.flag("max-send-bytes", "Maximum size of a request to a member, in bytes.")
-                .number(1_572_864);
-        receiveBytesMax = in.flag("max-recv-bytes", "Maximum size of a response from a member, in bytes.")
-                .number(Integer.MAX_VALUE);
-        memberCert = in.flag(
-                        "cert", "Client certificate file for connecting to members. Must have no common name (CN).")
-                .text("");
-        memberKey = in.flag("key", "Private key file for --cert.").text("");
-        memberCaFile = in.flag("cacert", "CA bundle for verifying the members.").text("");
-        skipsVerification = in.flag("insecure-skip-tls-verify", "Do not verify member certificates. For tests only.")
-                .bool(false);
-        namespace = in.flag("namespace", "Prefix to add to all keys in client requests.")
-                .text("");
-        leasingPrefix = in.flag(
-                        "experimental-leasing-prefix",
-                        "Serve linearizable reads from a cache, and record ownership of the cached keys under this prefix.")
-                .text("");
-        ordered = in.flag(
-                        "experimental-serializable-ordering",
-                        "Never answer a read at an older revision than an earlier read.")
-                .bool(false);
-        advertiseUrl = in.flag(
-                        "advertise-client-url",
-                        "Proxy address to report in member lists. If empty, the real members are listed.")
-                .text(EndpointFlags.DEFAULT_ADDRESS);
-        resolverPrefix = in.flag(
-                        "resolver-prefix", "Key prefix under which the proxies of a cluster register themselves.")
-                .text("");
-        resolverTtlSeconds = in.flag("resolver-ttl", "TTL of the proxy's registration, in seconds.")
-                .number(0);
-        metricsUrl = in.flag("metrics-addr", "URL of an additional port for metrics and health checks.")
-                .text("");
-        autoTls = in.flag("auto-tls", "Serve clients over TLS with a self-signed certificate.")
-                .bool(false);
-        selfSignedYears = in.flag("self-signed-cert-validity", "Validity of the self-signed certificate, in years.")
-                .unsigned(1);
-        dataDir = in.flag("data-dir", "Directory for the self-signed certificate.")
-                .text("default.proxy");
-        tlsVersionMin = in.flag("tls-min-version", "Minimum TLS version for clients: TLS1.2 or TLS1.3.")
-                .text("TLS1.2");
-        tlsVersionMax = in.flag("tls-max-version", "Maximum TLS version for clients: TLS1.2 or TLS1.3.")
-                .text("");
-        cipherSuites = in.flag("listen-cipher-suites", "Comma-separated cipher suites for client connections.")
-                .list(List.of());
-        logsCalls =
-                in.flag("experimental-enable-grpc-logging", "Log all requests.").bool(false);
-        debug = in.flag("debug", "Log debug messages.").bool(false);
-        profiling = in.flag("enable-pprof", "No effect: profile the JVM with its own tools.")
-                .bool(false);
+                List.of(), Flags.CORS.valueIn(given), Flags.HOST_WHITELIST.valueIn(given), false, false);
+        keepAlive = new KeepAlive(
+                Flags.GRPC_KEEPALIVE_MIN_TIME.valueIn(given),
+                Flags.GRPC_KEEPALIVE_INTERVAL.valueIn(given),
+                Flags.GRPC_KEEPALIVE_TIMEOUT.valueIn(given));
     }
 
-    private static TlsFiles files(Declarations in) {
+    private static TlsFiles files(Map<String, String> given) {
         return new TlsFiles(
-                in.flag("cert-file", "Server certificate file for client connections.")
-                        .text(""),
-                in.flag("key-file", "Private key file for --cert-file.").text(""),
+                CERT_FILE.valueIn(given),
+                KEY_FILE.valueIn(given),
                 "",
                 "",
-                in.flag(
-                                "trusted-ca-file",
-                                "CA bundle for verifying clients, which must then present a certificate (mTLS).")
-                        .text(""),
-                in.flag("client-crl-file", "Certificate revocation list (CRL) for clients.")
-                        .text(""));
+                TRUSTED_CA_FILE.valueIn(given),
+                CLIENT_CRL_FILE.valueIn(given));
     }
 
     @Override
     public String logLevel() {
-        return debug ? "debug" : "info";
+        return DEBUG.valueIn(given) ? "debug" : "info";
     }
 
     @Override
@@ -175,8 +185,9 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
         TlsProtocols protocols = verify();
         Tls tls = clientTls(protocols);
         Tls.Credentials memberTls = memberTls();
-        List<String> endpoints =
-                flags.discover(memberCaFile).stream().map(ServiceEndpoint::url).toList();
+        List<String> endpoints = flags.discover(CACERT.valueIn(given)).stream()
+                .map(ServiceEndpoint::url)
+                .toList();
         if (endpoints.isEmpty()) {
             endpoints = flags.endpoints();
         }
@@ -185,24 +196,24 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
         }
         ProxySettings settings = new ProxySettings(
                 endpoints,
-                syncInterval,
+                ENDPOINTS_AUTO_SYNC_INTERVAL.valueIn(given),
                 new ConnectionSettings(
                         memberTls,
-                        pingInterval,
-                        pingTimeout,
-                        pingsWithoutCalls,
-                        positive(sendBytesMax),
-                        positive(receiveBytesMax)),
+                        DIAL_KEEPALIVE_TIME.valueIn(given),
+                        DIAL_KEEPALIVE_TIMEOUT.valueIn(given),
+                        PERMIT_WITHOUT_STREAM.valueIn(given),
+                        positive(MAX_SEND_BYTES.valueIn(given)),
+                        positive(MAX_RECV_BYTES.valueIn(given))),
                 new ServiceOptions(
-                        namespace,
-                        leasingPrefix,
-                        ordered,
-                        advertiseUrl,
+                        NAMESPACE.valueIn(given),
+                        EXPERIMENTAL_LEASING_PREFIX.valueIn(given),
+                        EXPERIMENTAL_SERIALIZABLE_ORDERING.valueIn(given),
+                        ADVERTISE_CLIENT_URL.valueIn(given),
                         hostName(),
-                        resolverPrefix,
-                        resolverTtlSeconds),
+                        RESOLVER_PREFIX.valueIn(given),
+                        RESOLVER_TTL.valueIn(given)),
                 listener(tls),
-                metricsUrl.isEmpty() ? List.of() : List.of(metricsUrl));
+                METRICS_ADDR.valueIn(given).isEmpty() ? List.of() : List.of(METRICS_ADDR.valueIn(given)));
         Metrics metrics = Adapters.INSTALLED.first(Metrics.class).orElse(Metrics.NONE);
         Map<String, List<Tls.Credentials>> uses = Map.of(
                 "client", tls == null ? List.of() : List.of(tls.server()),
@@ -223,19 +234,23 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
 
     /** Checks the settings that exclude each other. Returns the TLS versions and cipher suites for clients. */
     private TlsProtocols verify() {
-        if (!resolverPrefix.isEmpty() && resolverTtlSeconds < 1) {
-            throw new IllegalArgumentException("invalid resolver-ttl " + resolverTtlSeconds);
-        } else if (resolverPrefix.isEmpty() && resolverTtlSeconds > 0) {
+        if (!RESOLVER_PREFIX.valueIn(given).isEmpty() && RESOLVER_TTL.valueIn(given) < 1) {
+            throw new IllegalArgumentException("invalid resolver-ttl " + RESOLVER_TTL.valueIn(given));
+        } else if (RESOLVER_PREFIX.valueIn(given).isEmpty() && RESOLVER_TTL.valueIn(given) > 0) {
             throw new IllegalArgumentException("invalid resolver-prefix \"\"");
-        } else if (!resolverPrefix.isEmpty() && advertiseUrl.isEmpty()) {
+        } else if (!RESOLVER_PREFIX.valueIn(given).isEmpty()
+                && ADVERTISE_CLIENT_URL.valueIn(given).isEmpty()) {
             throw new IllegalArgumentException("invalid advertise-client-url \"\"");
-        } else if (autoTls && selfSignedYears == 0) {
+        } else if (AUTO_TLS.valueIn(given) && SELF_SIGNED_CERT_VALIDITY.valueIn(given) == 0) {
             throw new IllegalArgumentException("selfSignedCertValidity is invalid,it should be greater than 0");
         }
-        if (profiling) {
+        if (ENABLE_PPROF.valueIn(given)) {
             LOG.warn("--enable-pprof has no effect: profile the JVM with its own tools");
         }
-        return TlsProtocols.of(tlsVersionMin, tlsVersionMax, EndpointFlags.nonEmpty(cipherSuites));
+        return TlsProtocols.of(
+                TLS_MIN_VERSION.valueIn(given),
+                TLS_MAX_VERSION.valueIn(given),
+                EndpointFlags.nonEmpty(LISTEN_CIPHER_SUITES.valueIn(given)));
     }
 
     /** Returns the maximum that a flag sets; as in etcd, there is none if it is not positive. */
@@ -251,14 +266,19 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
     }
 
     private Tls.@Nullable Credentials memberTls() throws IOException {
-        boolean verified = !skipsVerification;
+        boolean verified = !INSECURE_SKIP_TLS_VERIFY.valueIn(given);
         if (!verified) {
             LOG.warn("--insecure-skip-tls-verify was given, this grpc proxy process skips authentication of etcd server"
                     + " TLS certificates. This option should be enabled only for testing purposes.");
         }
-        boolean configured = !(memberCert + memberKey + memberCaFile).isEmpty();
+        boolean configured = !(CERT.valueIn(given) + KEY.valueIn(given) + CACERT.valueIn(given)).isEmpty();
         return configured || !verified
-                ? MemberTls.load(EndpointFlags.tlsProvider(), memberCert, memberKey, memberCaFile, verified)
+                ? MemberTls.load(
+                        EndpointFlags.tlsProvider(),
+                        CERT.valueIn(given),
+                        KEY.valueIn(given),
+                        CACERT.valueIn(given),
+                        verified)
                 : null;
     }
 
@@ -267,15 +287,15 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
         CertificateRules rules = CertificateRules.NONE.withClientAddress(true);
         TlsSettings settings = new TlsSettings(files, rules, protocols, false);
         if (files.isEmpty() && files.trustedCaFile().isEmpty()) {
-            if (!autoTls) {
+            if (!AUTO_TLS.valueIn(given)) {
                 return null;
             }
             settings = settings.withSelfSigned(EndpointFlags.tlsProvider()
                     .selfSigned(
-                            Path.of(dataDir, "fixtures", "proxy"),
+                            Path.of(DATA_DIR.valueIn(given), "fixtures", "proxy"),
                             List.of(MemberUrl.parse("http://" + flags.listenAddress())
                                     .host()),
-                            selfSignedYears,
+                            SELF_SIGNED_CERT_VALIDITY.valueIn(given),
                             InstantSource.system().millis()));
         }
         Tls tls = EndpointFlags.tlsProvider().load(settings);
@@ -290,14 +310,16 @@ final class GrpcProxyCommand implements ProxyCommands.Command {
     private ListenerSettings listener(@Nullable Tls tls) {
         return new ListenerSettings(
                 List.of((tls == null ? "http://" : "https://") + flags.listenAddress()),
-                List.of(advertiseUrl),
+                List.of(ADVERTISE_CLIENT_URL.valueIn(given)),
                 http,
                 tls,
                 false,
                 REQUEST_BYTES_MAX,
-                streamsMax,
+                Flags.MAX_CONCURRENT_STREAMS.valueIn(given),
                 keepAlive,
-                logsCalls ? new CallMonitoring(Duration.ZERO, false, new WallClock()) : CallMonitoring.NONE,
+                EXPERIMENTAL_ENABLE_GRPC_LOGGING.valueIn(given)
+                        ? new CallMonitoring(Duration.ZERO, false, new WallClock())
+                        : CallMonitoring.NONE,
                 false);
     }
 

@@ -7,10 +7,11 @@ import dev.quorate.dist.log.Logging;
 import dev.quorate.dist.settings.CommandLine;
 import dev.quorate.dist.settings.Usage;
 import dev.quorate.log.Logs;
-import dev.quorate.server.config.text.Declarations;
+import dev.quorate.server.config.Declarations;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
@@ -41,21 +42,15 @@ public final class ProxyCommands {
         return !arguments.isEmpty() && NAMES.contains(arguments.get(0));
     }
 
-    private static Command read(String name, Declarations in) {
-        return name.equals("gateway") ? new GatewayCommand(in) : new GrpcProxyCommand(in);
-    }
-
     static Declarations declared(String name) {
-        Declarations flags = new Declarations();
-        read(name, flags);
-        return flags;
+        return name.equals("gateway") ? GatewayCommand.ALL : GrpcProxyCommand.ALL;
     }
 
     /** Reads a command line that begins with the name of a proxy, or throws a {@link CommandLine.UsageException}. */
     public static Command parse(List<String> arguments) {
         String name = arguments.get(0);
-        return read(
-                name, new Declarations(CommandLine.ofProxy(declared(name), arguments.subList(1, arguments.size()))));
+        Map<String, String> given = CommandLine.ofProxy(declared(name), arguments.subList(1, arguments.size()));
+        return name.equals("gateway") ? new GatewayCommand(given) : new GrpcProxyCommand(given);
     }
 
     /**

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.dist.settings;
 
-import dev.quorate.server.config.text.Declarations;
-import dev.quorate.server.config.text.Setting;
+import dev.quorate.server.config.Declarations;
+import dev.quorate.server.config.Setting;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -77,7 +77,7 @@ public final class CommandLine {
         if (!proxy && (name.equals("h") || name.equals("help"))) {
             throw new UsageException(0, "");
         }
-        Setting flag = flags.find(name);
+        Setting<?> flag = flags.find(name);
         if (flag == null || flag.isKeyOnly()) {
             throw invalid("flag provided but not defined: -" + name + flags.adviceFor(name), "unknown flag: --" + name);
         }

@@ -2,8 +2,8 @@
 package dev.quorate.dist.settings;
 
 import dev.quorate.server.boot.BootException;
-import dev.quorate.server.config.ClusterConfig;
 import dev.quorate.server.config.ConfigRules;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
 import java.io.File;
@@ -17,10 +17,10 @@ final class ForgottenStores {
 
     /** Rejects a new member that would serve alone, if a stopped one lies beside its default data directory. */
     static void reject(MemberConfig config) {
-        Path own = config.storage().dataDir();
+        Path own = config.get(Flags.DATA_DIR);
         if (DataDir.holdsMember(own)
-                || config.cluster().initialState() != ClusterConfig.State.NEW
-                || ConfigRules.sources(config.cluster().discovery()) > 0
+                || config.get(Flags.INITIAL_CLUSTER_STATE) != Flags.ClusterState.NEW
+                || ConfigRules.sources(config.discovery()) > 0
                 || !config.seeds().members().keySet().equals(Set.of(config.name()))) {
             return;
         }

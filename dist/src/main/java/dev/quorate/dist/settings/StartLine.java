@@ -4,18 +4,15 @@ package dev.quorate.dist.settings;
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.transport.HttpSettings;
-import dev.quorate.server.config.ConsensusConfig;
-import dev.quorate.server.config.CorruptionConfig;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.text.MemberFlags;
+import dev.quorate.server.config.text.DatabaseFlags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -36,14 +33,14 @@ public final class StartLine {
     }
 
     /** Logs the line. */
-    public static void log(Settings settings, MemberFlags.Result member, Logger log) {
+    public static void log(MemberConfig config, Logger log) {
         StartLine start = new StartLine(log.atInfo());
         start.addProcess();
-        if (member.database().isGiven()) {
-            start.addInstance(member.config());
+        if (DatabaseFlags.isGiven(config)) {
+            start.addInstance(config);
         } else {
-            start.addMember(settings, member.config());
-            start.addService(settings, member.config(), member.gates());
+            start.addMember(config);
+            start.addService(config);
         }
         start.line.log("starting an etcd server");
     }
@@ -75,82 +72,65 @@ public final class StartLine {
 
     private void addInstance(MemberConfig config) {
         add("name", config.name());
-        add("storage", config.storage().engine());
+        add("storage", config.get(Flags.STORAGE));
         addClientUrls(config);
     }
 
-    private void addMember(Settings settings, MemberConfig config) {
-        Path member = config.storage().dataDir().resolve("member");
+    private void addMember(MemberConfig config) {
+        Path member = config.get(Flags.DATA_DIR).resolve("member");
         boolean initialized = Files.exists(member);
         add("member-initialized", initialized);
         add("name", config.name());
-        add("data-dir", config.storage().dataDir().toString());
-        add("wal-dir", settings.get("wal-dir"));
+        add("data-dir", config.get(Flags.DATA_DIR).toString());
+        add("wal-dir", config.text(Flags.WAL_DIR));
         add("member-dir", member.toString());
-        add("storage", config.storage().engine());
-        add("force-new-cluster", config.cluster().forceNew());
-        ConsensusConfig raft = config.consensus();
-        long ticks = raft.electionMillis() / raft.heartbeatMillis();
-        add("heartbeat-interval", DurationText.format(Duration.ofMillis(raft.heartbeatMillis())));
-        add("election-timeout", DurationText.format(Duration.ofMillis(ticks * raft.heartbeatMillis())));
-        add("initial-election-tick-advance", raft.initialElectionTickAdvance());
-        add("snapshot-count", raft.snapshotCount());
-        add("max-wals", config.storage().walsMax());
-        add("max-snapshots", config.storage().snapshotsMax());
-        add("snapshot-catchup-entries", raft.snapshotCatchUpEntries());
-        add("initial-advertise-peer-urls", config.peers().advertiseUrls());
-        add("listen-peer-urls", config.peers().listenUrls());
+        add("storage", config.get(Flags.STORAGE));
+        add("force-new-cluster", config.get(Flags.FORCE_NEW_CLUSTER));
+        long ticks = config.get(Flags.ELECTION_TIMEOUT) / config.get(Flags.HEARTBEAT_INTERVAL);
+        add("heartbeat-interval", DurationText.format(Duration.ofMillis(config.get(Flags.HEARTBEAT_INTERVAL))));
+        add("election-timeout", DurationText.format(Duration.ofMillis(ticks * config.get(Flags.HEARTBEAT_INTERVAL))));
+        add("initial-election-tick-advance", config.get(Flags.INITIAL_ELECTION_TICK_ADVANCE));
+        add("snapshot-count", config.get(Flags.SNAPSHOT_COUNT));
+        add("max-wals", config.get(Flags.MAX_WALS));
+        add("max-snapshots", config.get(Flags.MAX_SNAPSHOTS));
+        add("snapshot-catchup-entries", config.get(Flags.SNAPSHOT_CATCHUP_ENTRIES));
+        add("initial-advertise-peer-urls", config.get(Flags.INITIAL_ADVERTISE_PEER_URLS));
+        add("listen-peer-urls", config.get(Flags.LISTEN_PEER_URLS));
         addClientUrls(config);
-        add("cors", sorted(settings.get("cors")));
-        add("host-whitelist", sorted(settings.get("host-whitelist")));
+        add("cors", config.get(Flags.CORS).stream().sorted().toList());
+        add("host-whitelist", config.get(Flags.HOST_WHITELIST).stream().sorted().toList());
         add(
                 "initial-cluster",
                 initialized
                         ? ""
-                        : config.cluster().initialMembers().orElseThrow().toString());
-        add("initial-cluster-state", settings.get("initial-cluster-state"));
-        add("initial-cluster-token", config.cluster().token());
+                        : config.get(Flags.INITIAL_CLUSTER).orElseThrow().toString());
+        add("initial-cluster-state", config.text(Flags.INITIAL_CLUSTER_STATE));
+        add("initial-cluster-token", config.get(Flags.INITIAL_CLUSTER_TOKEN));
     }
 
     private void addClientUrls(MemberConfig config) {
-        add("advertise-client-urls", config.clients().advertiseUrls());
-        add("listen-client-urls", config.clients().listenUrls());
-        add("listen-metrics-urls", config.clients().metricsUrls());
+        add("advertise-client-urls", config.get(Flags.ADVERTISE_CLIENT_URLS));
+        add("listen-client-urls", config.get(Flags.LISTEN_CLIENT_URLS));
+        add("listen-metrics-urls", config.get(Flags.LISTEN_METRICS_URLS));
     }
 
-    private void addService(Settings settings, MemberConfig config, Map<String, Boolean> gates) {
-        long quota = config.service().quotaBytes();
+    private void addService(MemberConfig config) {
+        long quota = config.get(Flags.QUOTA_BACKEND_BYTES);
         add("quota-backend-bytes", quota == 0 ? DEFAULT_QUOTA_BYTES : quota);
-        add("max-request-bytes", config.service().requestBytesMax());
-        add("max-concurrent-streams", config.clients().concurrentStreamsMax());
-        add("pre-vote", config.consensus().preVote());
-        add(
-                "feature-gates",
-                gates.entrySet().stream()
-                        .sorted(Map.Entry.comparingByKey())
-                        .map(gate -> gate.getKey() + "=" + gate.getValue())
-                        .collect(Collectors.joining(",")));
-        CorruptionConfig corruption = config.maintenance().corruption();
-        add("initial-corrupt-check", corruption.atStart());
-        add("corrupt-check-time-interval", DurationText.format(corruption.interval()));
-        add(
-                "compact-check-time-interval",
-                DurationText.format(DurationText.parse(settings.get("compact-hash-check-time"))));
-        add("auto-compaction-mode", settings.get("auto-compaction-mode"));
-        String retention = DurationText.format(
-                Duration.ofNanos(config.service().compaction().autoRetention()));
+        add("max-request-bytes", config.get(Flags.MAX_REQUEST_BYTES));
+        add("max-concurrent-streams", config.get(Flags.MAX_CONCURRENT_STREAMS));
+        add("pre-vote", config.get(Flags.PRE_VOTE));
+        add("feature-gates", config.text(Flags.FEATURE_GATES));
+        add("initial-corrupt-check", config.isEnabled(FeatureGate.INITIAL_CORRUPT_CHECK));
+        add("corrupt-check-time-interval", DurationText.format(config.get(Flags.CORRUPT_CHECK_TIME)));
+        add("compact-check-time-interval", config.text(Flags.COMPACT_HASH_CHECK_TIME));
+        add("auto-compaction-mode", config.text(Flags.AUTO_COMPACTION_MODE));
+        String retention =
+                DurationText.format(Duration.ofNanos(config.retention().amount()));
         add("auto-compaction-retention", retention);
         add("auto-compaction-interval", retention);
-        add("max-learners", config.cluster().learnersMax());
+        add("max-learners", config.get(Flags.MAX_LEARNERS));
         add("v2-deprecation", "write-only"); // always, as in etcd
-    }
-
-    private static List<String> sorted(String text) {
-        return Stream.of(text.split(","))
-                .filter(item -> !item.isEmpty())
-                .sorted()
-                .distinct()
-                .toList();
     }
 
     private void add(String name, Object value) {

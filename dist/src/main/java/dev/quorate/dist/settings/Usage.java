@@ -3,9 +3,10 @@ package dev.quorate.dist.settings;
 
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.text.ShellText;
-import dev.quorate.server.config.text.Declarations;
-import dev.quorate.server.config.text.FeatureGate;
-import dev.quorate.server.config.text.Setting;
+import dev.quorate.server.config.Declarations;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.Setting;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,9 +58,9 @@ public final class Usage {
     }
 
     /** Returns the settings by their group, without the flags that etcd ignores too. */
-    static Map<String, List<Setting>> groups(Declarations flags) {
-        Map<String, List<Setting>> groups = new LinkedHashMap<>();
-        for (Setting flag : flags.all()) {
+    static Map<String, List<Setting<?>>> groups(Declarations flags) {
+        Map<String, List<Setting<?>>> groups = new LinkedHashMap<>();
+        for (Setting<?> flag : flags.all()) {
             if (flag.effect() != Setting.Effect.IGNORED) {
                 groups.computeIfAbsent(flag.group(), title -> new ArrayList<>()).add(flag);
             }
@@ -73,7 +74,7 @@ public final class Usage {
                 "\nFlags (also as environment variables ETCD_NAME_OF_FLAG, or as keys in --config-file):\n");
         groups(flags).forEach((title, members) -> {
             text.append('\n').append(title).append(":\n");
-            for (Setting flag : members) {
+            for (Setting<?> flag : members) {
                 if (!flag.isKeyOnly()) {
                     String mark = flag.effect() == Setting.Effect.SERVED ? "" : "  (no effect)";
                     describe(text, "--" + flag.name() + " '" + flag.defaultText() + "'" + mark, flag.description());
@@ -82,7 +83,7 @@ public final class Usage {
         });
         text.append("\nFeature gates:\n");
         for (FeatureGate gate : FeatureGate.values()) {
-            describe(text, gate.text() + "=" + gate.isEnabled(Map.of()), gate.description());
+            describe(text, gate.text() + "=" + MemberConfig.DEFAULTS.isEnabled(gate), gate.description());
         }
         return text.toString();
     }

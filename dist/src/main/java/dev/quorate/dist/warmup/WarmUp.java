@@ -9,9 +9,9 @@ import dev.quorate.client.grpc.GrpcSettings;
 import dev.quorate.log.Logs;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.TlsConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -40,7 +40,6 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public final class WarmUp {
-    private static final TlsConfig SELF_SIGNED = new TlsConfig(TlsConfig.NONE.settings(), true, 1);
 
     private WarmUp() {}
 
@@ -87,17 +86,17 @@ public final class WarmUp {
         List<MemberConfig> members = new ArrayList<>();
         peers.forEach((name, urls) -> {
             MemberConfig alone = MemberConfig.DEFAULTS
-                    .withName(name)
-                    .withStorage(storage -> storage.withEngine(engine).withDataDir(Path.of("unused-by-" + name)))
-                    .withClients(clients -> clients.withListenUrls(List.of("http://127.0.0.1:0")));
+                    .with(Flags.NAME, name)
+                    .with(Flags.STORAGE, engine)
+                    .with(Flags.DATA_DIR, Path.of("unused-by-" + name))
+                    .with(Flags.LISTEN_CLIENT_URLS, List.of("http://127.0.0.1:0"));
             members.add(
                     count == 1
                             ? alone
-                            : alone.withPeers(peer -> peer.withListenUrls(urls)
-                                            .withAdvertiseUrls(urls)
-                                            .withTls(SELF_SIGNED))
-                                    .withCluster(cluster ->
-                                            cluster.withInitialMembers(Optional.of(new InitialCluster(peers)))));
+                            : alone.with(Flags.LISTEN_PEER_URLS, urls)
+                                    .with(Flags.INITIAL_ADVERTISE_PEER_URLS, urls)
+                                    .with(Flags.PEER_TLS.autoTls, true)
+                                    .with(Flags.INITIAL_CLUSTER, Optional.of(new InitialCluster(peers))));
         });
         return members;
     }

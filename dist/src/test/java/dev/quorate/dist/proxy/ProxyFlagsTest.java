@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.mutation.Mutations;
 import dev.quorate.dist.settings.CommandLine;
 import dev.quorate.dist.settings.Usage;
-import dev.quorate.server.config.text.Declarations;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -23,7 +22,7 @@ class ProxyFlagsTest {
         Map<String, String> values =
                 parse("gateway", "--endpoints=a:1", "start", "--retry-delay", "5s", "--insecure-discovery");
         assertThat(values).containsEntry("retry-delay", "5s");
-        assertThat(EndpointFlags.read(new Declarations(values)))
+        assertThat(EndpointFlags.read(values))
                 .isEqualTo(new EndpointFlags("127.0.0.1:23790", List.of("a:1"), "", "", true));
     }
 

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.platform.OwnDefault;
 import dev.quorate.api.testing.GeneratedPage;
-import dev.quorate.server.config.text.FeatureGate;
-import dev.quorate.server.config.text.Setting;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -31,13 +31,13 @@ class ConfigurationPageTest {
         });
         text.append("\n## Feature gates\n\n| Gate | Default | Meaning |\n| --- | --- | --- |\n");
         for (FeatureGate gate : FeatureGate.values()) {
-            text.append(
-                    "| `" + gate.text() + "` | `" + gate.isEnabled(Map.of()) + "` | " + gate.description() + " |\n");
+            text.append("| `" + gate.text() + "` | `" + MemberConfig.DEFAULTS.isEnabled(gate) + "` | "
+                    + gate.description() + " |\n");
         }
         return text.toString();
     }
 
-    private static String row(Setting setting) {
+    private static String row(Setting<?> setting) {
         String key = setting.key().isEmpty()
                 ? " No key."
                 : setting.key().equals(setting.name()) ? "" : " Key: `" + setting.key() + "`.";
@@ -51,7 +51,7 @@ class ConfigurationPageTest {
                 + variables + " |\n";
     }
 
-    private static String type(Setting setting) {
+    private static String type(Setting<?> setting) {
         return switch (setting.type()) {
             case BOOL -> "boolean";
             case INT, UINT, UINT32 -> "integer";

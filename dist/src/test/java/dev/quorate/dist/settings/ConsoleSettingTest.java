@@ -23,7 +23,6 @@ class ConsoleSettingTest {
         return new Settings(Settings.declared(), line, environment)
                 .member()
                 .config()
-                .clients()
                 .httpSettings();
     }
 
@@ -49,10 +48,10 @@ class ConsoleSettingTest {
     void embeddedMemberHasItOnlyOnRequest() {
         MemberConfig asked = TextSettings.of(Map.of("enable-console", "true")).applyTo(MemberConfig.DEFAULTS);
 
-        assertThat(MemberConfig.DEFAULTS.clients().httpSettings().console()).isFalse();
+        assertThat(MemberConfig.DEFAULTS.httpSettings().console()).isFalse();
         assertThat(new HttpSettings(List.of(), Set.of(), Set.of(), true, true).console())
                 .isFalse();
-        assertThat(asked.clients().httpSettings().console()).isTrue();
+        assertThat(asked.httpSettings().console()).isTrue();
     }
 
     @Test

@@ -24,7 +24,7 @@ class UsageTest {
     void describesEachFlagInItsGroup() {
         assertThat(Usage.flags(Settings.declared()))
                 .contains(
-                        "\nRaft:\n  --heartbeat-interval '100'\n      Milliseconds between two heartbeats of the leader.\n")
+                        "\nRaft:\n  --heartbeat-interval '100'\n      Milliseconds between two heartbeats of the leader. Use the same value on all members.\n")
                 .contains("\nFeature gates:\n  AllAlpha=false\n");
         assertThat(Settings.declared().all())
                 .allSatisfy(flag -> assertThat(flag.description()).endsWith("."));

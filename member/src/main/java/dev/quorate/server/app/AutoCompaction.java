@@ -6,7 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.log.Logs;
 import dev.quorate.mvcc.Gaps;
-import dev.quorate.server.runtime.MemberSettings;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.RetriedWork;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +36,7 @@ final class AutoCompaction {
     private static final int TICKS_PER_PERIOD = 10;
 
     final RetriedWork attempts = new RetriedWork(LOG, "compact automatically");
-    private final MemberSettings.Retention retention;
+    private final MemberConfig.Retention retention;
     private final LongSupplier revision;
     private final Supplier<Gaps> gaps;
     private final BooleanSupplier isLeader;
@@ -59,7 +59,7 @@ final class AutoCompaction {
      * @param compaction compacts up to a revision
      */
     AutoCompaction(
-            MemberSettings.Retention retention,
+            MemberConfig.Retention retention,
             LongSupplier revision,
             Supplier<Gaps> gaps,
             BooleanSupplier isLeader,

@@ -18,7 +18,7 @@ import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.schema.HashRecord;
 import dev.quorate.server.apply.MemberState;
-import dev.quorate.server.config.CorruptionConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.corruption.CompactionCheck;
 import dev.quorate.server.corruption.HashJudge;
 import dev.quorate.server.corruption.MemberHashes;
@@ -30,6 +30,7 @@ import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.runtime.Schedule;
 import dev.quorate.server.service.MaintenanceService;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -77,16 +78,17 @@ final class CorruptionChecks implements MemberHashes {
 
     /** Schedules the checks that the configuration enables. */
     void schedule(Schedule schedule) {
-        CorruptionConfig config = settings.config().maintenance().corruption();
-        if (!config.interval().isZero()) {
+        Duration interval = settings.config().get(Flags.CORRUPT_CHECK_TIME);
+        if (!interval.isZero()) {
             LOG.atInfo()
                     .addKeyValue("local-member-id", Long.toHexString(memberId()))
-                    .addKeyValue("interval", DurationText.format(config.interval()))
+                    .addKeyValue("interval", DurationText.format(interval))
                     .log("enabled corruption checking");
-            schedule.every(config.interval().toNanos(), TimeUnit.NANOSECONDS, onLeader(periodicCheck::run));
+            schedule.every(interval.toNanos(), TimeUnit.NANOSECONDS, onLeader(periodicCheck::run));
         }
-        if (!config.compactionInterval().isZero()) {
-            schedule.every(config.compactionInterval().toNanos(), TimeUnit.NANOSECONDS, onLeader(compactionCheck::run));
+        Duration hashInterval = settings.config().compactHashCheckInterval();
+        if (!hashInterval.isZero()) {
+            schedule.every(hashInterval.toNanos(), TimeUnit.NANOSECONDS, onLeader(compactionCheck::run));
         }
     }
 

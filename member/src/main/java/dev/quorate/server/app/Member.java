@@ -33,6 +33,8 @@ import dev.quorate.server.apply.MembershipApplier;
 import dev.quorate.server.apply.SnapshotTransfer;
 import dev.quorate.server.apply.SpaceAlarm;
 import dev.quorate.server.apply.WatchDispatcher;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.digest.Quarantine;
 import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.digest.WriteComparison;
@@ -170,7 +172,7 @@ public final class Member {
                 headers,
                 peers.transport(),
                 environment.metrics(),
-                settings.config().cluster().learnersMax(),
+                settings.config().get(Flags.MAX_LEARNERS),
                 this::stopLater);
         members.disconnectRemovedMembers();
         writes = new WriteComparison(sums, cluster(), peers.calls(), environment.metrics());
@@ -464,7 +466,7 @@ public final class Member {
                 Math.max(1, settings.watchProgressNanos() / 10),
                 TimeUnit.NANOSECONDS,
                 () -> watches.hub().tickProgress(environment.clock().monotonicNanos()));
-        MemberSettings.Retention retention = settings.retention();
+        MemberConfig.Retention retention = settings.config().retention();
         if (retention.amount() > 0) {
             AutoCompaction auto = new AutoCompaction(
                     retention,

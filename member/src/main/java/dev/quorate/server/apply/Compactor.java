@@ -4,7 +4,8 @@ package dev.quorate.server.apply;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.log.Logs;
 import dev.quorate.mvcc.MvccWriter;
-import dev.quorate.server.config.CompactionConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -51,14 +52,14 @@ public final class Compactor {
             MvccWriter writer,
             ScheduledExecutorService timer,
             Executor pool,
-            CompactionConfig config,
+            MemberConfig config,
             long deferredBytesMax,
             CompactionTimes times) {
         this.writer = writer;
         this.timer = timer;
         this.pool = pool;
-        this.stepRows = config.batchLimit();
-        this.pauseNanos = config.batchPause().toNanos();
+        this.stepRows = config.get(Flags.COMPACTION_BATCH_LIMIT);
+        this.pauseNanos = config.get(Flags.COMPACTION_SLEEP_INTERVAL).toNanos();
         this.deferredBytesMax = deferredBytesMax;
         this.times = times;
     }

@@ -23,7 +23,8 @@ import dev.quorate.schema.AlarmRecords;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.CommandStage;
 import dev.quorate.schema.LeaseRecord;
-import dev.quorate.server.config.AuthConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.replication.RequestTimes;
 import dev.quorate.server.replication.SlowRequests;
 import dev.quorate.server.runtime.Environment;
@@ -34,6 +35,7 @@ import dev.quorate.server.transfer.OpenSnapshots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.apiguardian.api.API;
@@ -94,7 +96,7 @@ public record MemberState(
                 ? Math.min(Quota.DEFAULT_BYTES, KeyMemory.rowBytesMax(budget.share(MemoryBudget.Use.KEYS)))
                 : settings.quotaBytes();
         Membership membership = restoreMembership(engine);
-        boolean autopilot = settings.config().cluster().autopilot().enabled();
+        boolean autopilot = settings.config().get(Flags.AUTOPILOT);
         return new MemberState(
                 engine,
                 store,
@@ -105,21 +107,20 @@ public record MemberState(
                         store.writer(),
                         environment.timer(),
                         environment.pools().compaction(),
-                        settings.config().service().compaction(),
+                        settings.config(),
                         deferredHashBytesMax(settings, budget),
                         new CompactionTimes(environment.clock(), environment.metrics())),
                 new OperationCounts(environment.metrics()),
                 new RequestTimes(
                         environment.clock(),
                         environment.metrics(),
-                        new SlowRequests(
-                                settings.config().maintenance().monitoring().slowApply(), environment.metrics())),
+                        new SlowRequests(settings.config().get(Flags.WARNING_APPLY_DURATION), environment.metrics())),
                 new OpenSnapshots(environment.clock()),
                 saved,
                 lessor,
                 membership,
                 new AlarmStore(storedAlarms(engine)),
-                restoreAuth(engine, settings.auth(), settings.log().has(Trait.READABLE_BY_OTHERS)),
+                restoreAuth(engine, settings.config(), settings.log().has(Trait.READABLE_BY_OTHERS)),
                 cause -> {
                     if (ChecksumException.isIn(cause) && settings.isReplaceable()) {
                         environment.faults().fail(cause);
@@ -129,7 +130,7 @@ public record MemberState(
 
     /** No hash is deferred if the check of compactions will request each. */
     private static long deferredHashBytesMax(MemberSettings settings, MemoryBudget budget) {
-        return settings.config().maintenance().corruption().compactionInterval().isZero()
+        return settings.config().compactHashCheckInterval().isZero()
                 ? budget.share(MemoryBudget.Use.KEYS).limitBytes() / 10
                 : 0;
     }
@@ -162,10 +163,10 @@ public record MemberState(
         return membership;
     }
 
-    private static AuthStore restoreAuth(StorageEngine engine, AuthConfig config, boolean hashesTokens) {
-        long ttlNanos = config.simpleTokenTtl().toNanos();
+    private static AuthStore restoreAuth(StorageEngine engine, MemberConfig config, boolean hashesTokens) {
+        int ttlSeconds = config.get(Flags.AUTH_TOKEN_TTL);
         SimpleTokens tokens = new SimpleTokens(
-                ttlNanos > 0 ? ttlNanos : AuthConfig.DEFAULTS.simpleTokenTtl().toNanos(),
+                TimeUnit.SECONDS.toNanos(ttlSeconds > 0 ? ttlSeconds : Flags.AUTH_TOKEN_TTL.defaultValue()),
                 config.tokenType().equals("simple") ? SIMPLE_TOKENS_MAX : 0,
                 hashesTokens);
         AuthStore auth = new AuthStore(engine, tokens);

@@ -18,7 +18,7 @@ import org.apiguardian.api.API;
 @API(status = API.Status.INTERNAL)
 public final class ConfigRules {
     /** Message for more than one source of the initial members. */
-    public static final String SEVERAL_SOURCES = "multiple discovery or bootstrap flags are set. Choose one of"
+    private static final String SEVERAL_SOURCES = "multiple discovery or bootstrap flags are set. Choose one of"
             + " \"initial-cluster\", \"discovery-endpoints\" or \"discovery-srv\"";
 
     private ConfigRules() {}
@@ -29,44 +29,73 @@ public final class ConfigRules {
      * @param durable whether the store of the configured engine survives the process
      */
     public static void check(MemberConfig config, boolean durable) {
-        checkClientPorts(config.clients(), false);
-        checkDiscovery(config.cluster().discovery());
-        checkHosts("initial-advertise-peer-urls", config.peers().advertiseUrls(), "\"host:port\"");
+        checkClientPorts(config, false);
+        checkDiscovery(config.discovery());
+        checkHosts("initial-advertise-peer-urls", config.get(Flags.INITIAL_ADVERTISE_PEER_URLS), "\"host:port\"");
         checkHosts(
                 "advertise-client-urls",
-                config.clients().advertiseUrls(),
+                config.get(Flags.ADVERTISE_CLIENT_URLS),
                 "in the format \"host:port\", \"unix:/path/to/socket\" or \"unixs:/path/to/socket\"");
-        checkTimes(config.consensus().heartbeatMillis(), config.consensus().electionMillis());
-        checkPositive("max-request-bytes", config.service().requestBytesMax());
-        checkPositive("compaction-batch-limit", config.service().compaction().batchLimit());
-        checkInterval("corrupt-check-time", config.maintenance().corruption().interval());
-        checkInterval(
-                "compact-hash-check-time", config.maintenance().corruption().compactionInterval());
-        if (config.maintenance().backup().isEnabled()) {
-            checkBackups(config.maintenance().backup());
+        checkTimes(config.get(Flags.HEARTBEAT_INTERVAL), config.get(Flags.ELECTION_TIMEOUT));
+        checkPositive("max-request-bytes", config.get(Flags.MAX_REQUEST_BYTES));
+        checkPositive("compaction-batch-limit", config.get(Flags.COMPACTION_BATCH_LIMIT));
+        checkInterval("corrupt-check-time", config.get(Flags.CORRUPT_CHECK_TIME));
+        checkInterval("compact-hash-check-time", config.compactHashCheckInterval());
+        if (config.writesBackups()) {
+            checkBackups(config);
         }
         checkLocations(config);
+        checkSyntax(config);
         if (!durable) {
             checkWithoutDisk(config);
         }
-        if (config.cluster().autopilot().enabled()) {
+        if (config.get(Flags.AUTOPILOT)) {
             checkAutopilot(config);
         }
         refuseIf(
-                config.cluster().autopilot().restores()
-                        && (!config.cluster().autopilot().enabled() || !durable),
+                config.get(Flags.INITIAL_SNAPSHOT).isPresent() && (!config.get(Flags.AUTOPILOT) || !durable),
                 "--initial-snapshot needs --autopilot and a data dir; otherwise use \"quoratectl snapshot restore\"");
     }
 
-    private static void checkAutopilot(MemberConfig config) {
-        ClusterConfig cluster = config.cluster();
+    /**
+     * Throws an {@link InvalidSettingException} for the first broken rule that applies only to settings given as text.
+     *
+     * @param given names of the settings that have changed {@code before} into {@code config}
+     */
+    public static void checkTexts(Set<String> given, MemberConfig before, MemberConfig config) {
+        if (given.contains(Flags.LISTEN_CLIENT_HTTP_URLS.name())) {
+            checkClientPorts(config, true);
+        }
+        refuseIf(given.contains(Flags.INITIAL_CLUSTER.name()) && sources(config.discovery()) > 0, SEVERAL_SOURCES);
         refuseIf(
-                sources(cluster.discovery()) > 0,
+                config.isEnabled(FeatureGate.LEASE_CHECKPOINT_PERSIST)
+                        && !config.isEnabled(FeatureGate.LEASE_CHECKPOINT),
+                "enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint");
+        refuseIf(
+                config.get(Flags.AUTO_COMPACTION_MODE) != before.get(Flags.AUTO_COMPACTION_MODE)
+                        && !given.contains(Flags.AUTO_COMPACTION_RETENTION.name())
+                        && before.retention().amount() != 0,
+                "--auto-compaction-mode changes the unit of the retention: set --auto-compaction-retention with it");
+        checkSyntax(config);
+        if (given.contains(Flags.BACKUP_INTERVAL.name()) || given.contains(Flags.BACKUP_RETENTION.name())) {
+            checkBackups(config);
+        }
+    }
+
+    /** Parses the texts whose meaning depends on other settings. */
+    private static void checkSyntax(MemberConfig config) {
+        var _ = config.tlsProtocols();
+        var _ = config.retention();
+    }
+
+    private static void checkAutopilot(MemberConfig config) {
+        refuseIf(
+                sources(config.discovery()) > 0,
                 "--autopilot needs its seeds in --initial-cluster, not from a discovery");
         refuseIf(
-                config.storage().walDir().isPresent(),
+                config.get(Flags.WAL_DIR).isPresent(),
                 "--autopilot binds a member to one directory: move the files of --wal-dir to member/wal in the data dir, and remove that flag");
-        Duration removeAfter = cluster.autopilot().removeAfter();
+        Duration removeAfter = config.get(Flags.AUTOPILOT_REMOVE_AFTER);
         refuseIf(
                 removeAfter.isNegative() || removeAfter.isZero(),
                 "--autopilot-remove-after must be >0 (set to " + DurationText.format(removeAfter) + ")");
@@ -77,7 +106,7 @@ public final class ConfigRules {
                         || config.name().isEmpty(),
                 "--autopilot needs a --name, and seeds with names in --initial-cluster");
         refuseIf(seeds.hasDuplicateUrl(), "initial cluster " + seeds + " has duplicate url");
-        List<String> own = MemberUrl.list(config.peers().advertiseUrls()).stream()
+        List<String> own = MemberUrl.list(config.get(Flags.INITIAL_ADVERTISE_PEER_URLS)).stream()
                 .map(MemberUrl::text)
                 .sorted()
                 .toList();
@@ -94,12 +123,12 @@ public final class ConfigRules {
                 .flatMap(List::stream)
                 .noneMatch(url -> MemberUrl.parse(url).host().matches("localhost|127\\..*|::1"));
         refuseIf(
-                remoteSeeds && own.equals(PeerConfig.DEFAULTS.advertiseUrls()),
+                remoteSeeds && own.equals(Flags.INITIAL_ADVERTISE_PEER_URLS.defaultValue()),
                 "--name=" + config.name() + " is not in --initial-cluster: correct the name, or give this learner"
                         + " --initial-advertise-peer-urls at which the seeds reach it");
         boolean alone = seeds.members().keySet().equals(Set.of(config.name()));
         refuseIf(
-                !alone && config.peers().listenUrls().isEmpty(),
+                !alone && config.get(Flags.LISTEN_PEER_URLS).isEmpty(),
                 "--autopilot needs --listen-peer-urls, since other instances must reach this one");
     }
 
@@ -115,10 +144,10 @@ public final class ConfigRules {
      *
      * @param portZero whether to refuse port 0 too, as etcd does, although the system would choose two ports
      */
-    public static void checkClientPorts(ClientConfig clients, boolean portZero) {
-        for (String text : clients.httpSettings().urls()) {
+    private static void checkClientPorts(MemberConfig config, boolean portZero) {
+        for (String text : config.get(Flags.LISTEN_CLIENT_HTTP_URLS)) {
             MemberUrl http = MemberUrl.parse(text);
-            for (String other : clients.listenUrls()) {
+            for (String other : config.get(Flags.LISTEN_CLIENT_URLS)) {
                 refuseIf(
                         (portZero || http.port() != 0)
                                 && MemberUrl.parse(other).address().equals(http.address()),
@@ -171,43 +200,44 @@ public final class ConfigRules {
     }
 
     /** Refuses a schedule that keeps no backup or leaves no time between two. */
-    public static void checkBackups(BackupConfig backup) {
-        checkPositive("backup-retention", backup.retention());
-        if (backup.interval().compareTo(Duration.ofMillis(1)) < 0) {
-            throw new InvalidSettingException(
-                    "--backup-interval must be >0 (set to " + DurationText.format(backup.interval()) + ")");
+    private static void checkBackups(MemberConfig config) {
+        checkPositive("backup-retention", config.get(Flags.BACKUP_RETENTION));
+        if (config.get(Flags.BACKUP_INTERVAL).compareTo(Duration.ofMillis(1)) < 0) {
+            throw new InvalidSettingException("--backup-interval must be >0 (set to "
+                    + DurationText.format(config.get(Flags.BACKUP_INTERVAL)) + ")");
         }
     }
 
     private static void checkLocations(MemberConfig config) {
-        BackupConfig backup = config.maintenance().backup();
-        AutopilotConfig autopilot = config.cluster().autopilot();
         refuseIf(
-                backup.folder().isPresent() && backup.url().isPresent(),
+                config.get(Flags.BACKUP_DIR).isPresent()
+                        && config.get(Flags.BACKUP_URL).isPresent(),
                 "a member has one backup location: choose --backup-dir or --backup-url");
         refuseIf(
-                backup.folder()
+                config.get(Flags.BACKUP_DIR)
                         .filter(path -> path.toString().matches("(?is)s3:.*"))
                         .isPresent(),
                 "--backup-dir needs a directory: use --backup-url for a bucket");
+
+        config.get(Flags.BACKUP_URL).ifPresent(url -> checkBucket("--backup-url", url));
+        config.initialUrl().ifPresent(url -> checkBucket("--initial-snapshot", url));
         refuseIf(
-                autopilot.initialSnapshot().isPresent()
-                        && autopilot.initialUrl().isPresent(),
-                "--initial-snapshot is either a path or a URL");
-        backup.url().ifPresent(url -> checkBucket("--backup-url", url));
-        autopilot.initialUrl().ifPresent(url -> checkBucket("--initial-snapshot", url));
-        refuseIf(
-                backup.keyFile().isPresent()
-                        && backup.url().isEmpty()
-                        && autopilot.initialUrl().isEmpty(),
+                config.get(Flags.BACKUP_KEY_FILE).isPresent()
+                        && config.get(Flags.BACKUP_URL).isEmpty()
+                        && config.initialUrl().isEmpty(),
                 "--backup-key-file needs --backup-url: backups in a directory are not encrypted");
-        if (!backup.logInterval().isZero()) {
+        if (!config.get(Flags.BACKUP_LOG_INTERVAL).isZero()) {
             refuseIf(
-                    backup.logInterval().compareTo(Duration.ofSeconds(1)) < 0,
+                    config.get(Flags.BACKUP_LOG_INTERVAL).compareTo(Duration.ofSeconds(1)) < 0,
                     "--backup-log-interval must be 0 or at least 1s (set to "
-                            + DurationText.format(backup.logInterval()) + ")");
-            refuseIf(!backup.isEnabled(), "--backup-log-interval needs --backup-url or --backup-dir");
+                            + DurationText.format(config.get(Flags.BACKUP_LOG_INTERVAL)) + ")");
+            refuseIf(!config.writesBackups(), "--backup-log-interval needs --backup-url or --backup-dir");
         }
+    }
+
+    /** Returns whether a location of backups is meant as a URL, and not as a path. */
+    public static boolean isUrl(String location) {
+        return location.matches("(?is)[\\s\"'`\\p{Pi}]*(s3:|[a-z][a-z0-9+]+://).*");
     }
 
     /** Refuses the URL of a single object. As a prefix it would look empty, so the cluster would start without data. */
@@ -220,21 +250,20 @@ public final class ConfigRules {
 
     /** A member that has lost its vote and its log must not restart with the same id. */
     private static void checkWithoutDisk(MemberConfig config) {
-        ClusterConfig cluster = config.cluster();
-        String storage = "--storage=" + config.storage().engine();
+        String storage = "--storage=" + config.get(Flags.STORAGE);
         refuseIf(
-                !config.maintenance().backup().logInterval().isZero(),
+                !config.get(Flags.BACKUP_LOG_INTERVAL).isZero(),
                 "--backup-log-interval needs a WAL, which " + storage + " does not have");
         refuseIf(
-                sources(cluster.discovery()) > 0,
+                sources(config.discovery()) > 0,
                 storage + " keeps nothing: it cannot join a cluster through discovery");
         String reason = storage + " keeps nothing, and a member that forgets must not come back under its id: ";
         refuseIf(
-                cluster.initialState() == ClusterConfig.State.EXISTING,
+                config.get(Flags.INITIAL_CLUSTER_STATE) == Flags.ClusterState.EXISTING,
                 reason + "it cannot join a cluster (--initial-cluster-state=existing)");
         refuseIf(
-                cluster.initialMembers().isPresent()
-                        && cluster.initialMembers().get().members().size() > 1,
+                config.get(Flags.INITIAL_CLUSTER).isPresent()
+                        && config.get(Flags.INITIAL_CLUSTER).get().members().size() > 1,
                 reason + "--initial-cluster may name one member only");
     }
 }

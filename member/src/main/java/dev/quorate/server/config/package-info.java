@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * Configuration of a member, in groups of related settings.
+ * The settings of a member, their values and their rules.
  *
- * <p>Starting points: {@link dev.quorate.server.config.MemberConfig}; {@link dev.quorate.server.config.ConfigRules} for
- * its rules; {@link dev.quorate.server.config.text} for its flags.
+ * <p>Starting points: {@link dev.quorate.server.config.Flags} declares each setting;
+ * {@link dev.quorate.server.config.MemberConfig} holds the values; {@link dev.quorate.server.config.ConfigRules} checks
+ * them together.
  *
- * <p>Values only: nothing here opens a file or a connection. A setting is declared once, in its group; the parts of a
- * member receive the group and not a copy of its values.
+ * <p>Values only: nothing here opens a file or a connection. A setting is declared once, and the parts of a member read
+ * it from the configuration.
  *
- * <p>Source: the defaults are those of etcd v3.7.1, {@code server/embed/config.go}.
+ * <p>Source: the names and defaults are those of etcd v3.7.1, {@code server/embed/config.go}.
  */
 @NullMarked
 package dev.quorate.server.config;

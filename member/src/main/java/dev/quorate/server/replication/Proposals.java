@@ -16,6 +16,7 @@ import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandHeader;
 import dev.quorate.schema.Commands;
+import dev.quorate.server.config.FeatureGate;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
 import java.util.List;
@@ -74,7 +75,7 @@ public final class Proposals {
         this.ids = ids;
         this.clock = environment.clock();
         this.requestBytesMax = settings.requestBytesMax();
-        this.priorityRevoke = settings.leases().priorityRevoke();
+        this.priorityRevoke = settings.config().isEnabled(FeatureGate.PRIORITY_REQUEST);
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(settings.requestTimeoutMillis());
         this.timeoutCause = timeoutCause;
         this.times = times;

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.runtime;
 
-import dev.quorate.server.config.AuthConfig;
-import dev.quorate.server.config.CompactionConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
-import dev.quorate.server.config.LeaseConfig;
 import dev.quorate.server.config.MemberConfig;
 import java.util.List;
 import org.apiguardian.api.API;
@@ -30,27 +28,19 @@ public record MemberSettings(long clusterId, long memberId, LaunchSettings launc
         this(clusterId, memberId, config, false, LogKind.RAFT);
     }
 
-    /**
-     * History that automatic compaction retains.
-     *
-     * @param byTime true to retain a duration, false to retain a number of revisions
-     * @param amount nanoseconds or revisions; 0 turns automatic compaction off
-     */
-    public record Retention(boolean byTime, long amount) {}
-
     public MemberConfig config() {
         return launch.config();
     }
 
     /** Returns whether the autopilot can replace the data of this member, because another seed has a copy. */
     public boolean isReplaceable() {
-        return config().cluster().autopilot().enabled()
+        return config().get(Flags.AUTOPILOT)
                 && config().seeds().members().keySet().stream().anyMatch(seed -> !seed.equals(name()));
     }
 
     /** Returns whether the cluster compacts, defragments and clears {@code NOSPACE} without an operator. */
     public boolean reclaimsSpace() {
-        return config().cluster().autopilot().enabled() || log.has(LogKind.Trait.HOLDS_STORE);
+        return config().get(Flags.AUTOPILOT) || log.has(LogKind.Trait.HOLDS_STORE);
     }
 
     public String name() {
@@ -58,52 +48,39 @@ public record MemberSettings(long clusterId, long memberId, LaunchSettings launc
     }
 
     public List<String> clientUrls() {
-        return config().clients().publishedUrls();
+        return config().publishedUrls();
     }
 
     public long heartbeatMillis() {
-        return config().consensus().heartbeatMillis();
+        return config().get(Flags.HEARTBEAT_INTERVAL);
     }
 
     public long electionMillis() {
-        return config().consensus().electionMillis();
+        return config().get(Flags.ELECTION_TIMEOUT);
     }
 
     public long requestTimeoutMillis() {
-        return config().consensus().requestTimeoutMillis();
+        return config().requestTimeoutMillis();
     }
 
     public long quotaBytes() {
-        return config().service().quotaBytes();
+        return config().get(Flags.QUOTA_BACKEND_BYTES);
     }
 
     public int requestBytesMax() {
-        return config().service().requestBytesMax();
+        return config().get(Flags.MAX_REQUEST_BYTES);
     }
 
     public long watchProgressNanos() {
-        return config().service().watchProgressInterval().toNanos();
-    }
-
-    public LeaseConfig leases() {
-        return config().service().leases();
-    }
-
-    public AuthConfig auth() {
-        return config().service().auth();
+        return config().get(Flags.WATCH_PROGRESS_NOTIFY_INTERVAL).toNanos();
     }
 
     public int bcryptCost() {
-        return auth().isBcryptCostValid() ? auth().bcryptCost() : AuthConfig.DEFAULTS.bcryptCost();
+        return config().bcryptCost();
     }
 
     /** Returns whether the common name of a client certificate identifies a user. */
     public boolean certificatesAreUsers() {
-        return config().clients().tls().settings().rules().clientsRequired();
-    }
-
-    public Retention retention() {
-        CompactionConfig compaction = config().service().compaction();
-        return new Retention(compaction.autoMode() == CompactionConfig.Mode.PERIODIC, compaction.autoRetention());
+        return config().get(Flags.CLIENT_TLS.clientCertAuth);
     }
 }

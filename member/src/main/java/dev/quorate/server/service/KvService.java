@@ -31,6 +31,7 @@ import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.apply.OperationCounts;
 import dev.quorate.server.apply.PrefixQuotas;
 import dev.quorate.server.apply.SpaceAlarm;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.replication.LinearizableReads;
 import dev.quorate.server.replication.Replication;
 import dev.quorate.server.replication.RequestTimes;
@@ -99,7 +100,7 @@ public final class KvService implements Kv {
         this.prefixQuotas = state.prefixQuotas();
         this.counts = state.counts();
         this.times = state.times();
-        this.checks = new TxnChecks(settings.config().service().txnOpsMax());
+        this.checks = new TxnChecks(settings.config().get(Flags.MAX_TXN_OPS));
         this.streamChunkBytes = settings.requestBytesMax();
         this.reservations = new ResponseReservations(store, reads);
         this.memory = ResponseMemory.UNLIMITED;

@@ -13,6 +13,7 @@ import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.MemberProgress;
 import dev.quorate.schema.MemberRecords;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.replication.ApplyCatchUp;
 import dev.quorate.server.replication.Connections;
 import dev.quorate.server.replication.LinearizableReads;
@@ -72,8 +73,8 @@ final class MembershipChanges {
         this.disagreement = replication::disagreement;
         this.delays = delays;
         this.memberId = settings.memberId();
-        this.strict = settings.config().cluster().strictReconfigCheck();
-        this.learnersMax = settings.config().cluster().learnersMax();
+        this.strict = settings.config().get(Flags.STRICT_RECONFIG_CHECK);
+        this.learnersMax = settings.config().get(Flags.MAX_LEARNERS);
     }
 
     private record Change(ConfChange.Type type, long id, Bytes context) {}

@@ -23,6 +23,8 @@ import dev.quorate.server.access.Logins;
 import dev.quorate.server.access.PasswordChecks;
 import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.apply.SpaceAlarm;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.replication.LeaderCalls;
 import dev.quorate.server.replication.LeaderTransfers;
@@ -102,7 +104,7 @@ public final class ServiceSet implements Services, Delegate.Source {
         transfers = new LeaderTransfers(membership, replication, delays, clock, settings);
         LeaderCalls leader = new LeaderCalls(membership, replication, delays, clock, settings);
         Defragmentations defragmentations =
-                new Defragmentations(settings.config().maintenance().stopServingOnDefragmentation());
+                new Defragmentations(settings.config().isEnabled(FeatureGate.STOP_GRPC_SERVICE_ON_DEFRAG));
         maintenance = new MaintenanceService(
                 state, replication, transfers, headers, defragmentations, environment, localCopy);
         spaceAlarm = new SpaceAlarm(
@@ -139,8 +141,7 @@ public final class ServiceSet implements Services, Delegate.Source {
     public void schedule(MemberSettings settings, Schedule schedule) {
         keeping.schedule(schedule);
         schedule.every(VersionMonitor.INTERVAL_MILLIS, TimeUnit.MILLISECONDS, versions::update);
-        long downgradeNanos =
-                settings.config().maintenance().downgradeInterval().toNanos();
+        long downgradeNanos = settings.config().get(Flags.DOWNGRADE_CHECK_TIME).toNanos();
         if (downgradeNanos > 0) {
             schedule.every(downgradeNanos, TimeUnit.NANOSECONDS, versions::endDowngrade);
         }

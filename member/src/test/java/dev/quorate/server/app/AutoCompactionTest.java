@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.mvcc.Gaps;
-import dev.quorate.server.runtime.MemberSettings;
+import dev.quorate.server.config.MemberConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ class AutoCompactionTest {
 
     private AutoCompaction auto(boolean byTime, long amount) {
         return new AutoCompaction(
-                new MemberSettings.Retention(byTime, amount),
+                new MemberConfig.Retention(byTime, amount),
                 () -> current.getAsLong(),
                 () -> gaps,
                 () -> isLeader,

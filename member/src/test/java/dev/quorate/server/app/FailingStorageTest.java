@@ -15,7 +15,7 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.raft.spi.NoPeerCalls;
-import dev.quorate.server.config.AutopilotConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.transfer.OutgoingSnapshot;
 import dev.quorate.server.transfer.TransferProgress;
@@ -98,8 +98,8 @@ class FailingStorageTest {
             boolean autopilot, String seeds, boolean corrupt, boolean stops) {
         InitialCluster members = InitialCluster.parse(seeds.replaceAll("(m\\d) ?", "$1=http://$1:2380,"));
         try (TestMember other = new TestMember(
-                config -> config.withCluster(cluster -> cluster.withInitialMembers(Optional.of(members))
-                        .withAutopilot(AutopilotConfig.DEFAULTS.withEnabled(autopilot))),
+                config ->
+                        config.with(Flags.INITIAL_CLUSTER, Optional.of(members)).with(Flags.AUTOPILOT, autopilot),
                 TestMember.voter(1))) {
             other.broken = corrupt ? new StorageException("planted", new ChecksumException("planted", null)) : planted;
             CompletableFuture<?> defragmentation =

@@ -17,6 +17,7 @@ import dev.quorate.membership.Membership;
 import dev.quorate.membership.MembershipChange;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.ConfStateRecord;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.replication.LeaderCalls;
@@ -138,7 +139,7 @@ public final class TestMember implements AutoCloseable {
     }
 
     public TestMember(boolean strict, dev.quorate.api.model.Member... members) {
-        this(config -> config.withCluster(cluster -> cluster.withStrictReconfigCheck(strict)), members);
+        this(config -> config.with(Flags.STRICT_RECONFIG_CHECK, strict), members);
     }
 
     public TestMember(UnaryOperator<MemberConfig> change, dev.quorate.api.model.Member... members) {
@@ -158,7 +159,7 @@ public final class TestMember implements AutoCloseable {
                 Buckets.CONF_STATE,
                 ConfStateRecord.of(List.of(ID), List.of()).encode());
         engine.write(batch, 0);
-        long budgetBytes = settings(change).config().service().memoryBytes();
+        long budgetBytes = settings(change).config().get(Flags.MEMORY_BUDGET_BYTES);
         member = Member.restore(
                 engine,
                 null,
@@ -204,10 +205,11 @@ public final class TestMember implements AutoCloseable {
 
     private static MemberSettings settings(UnaryOperator<MemberConfig> change) {
         MemberConfig config = MemberConfig.DEFAULTS
-                .withName("m1")
-                .withClients(clients -> clients.withAdvertiseUrls(List.of("http://m1:2379")))
-                .withConsensus(consensus -> consensus.withHeartbeatMillis(10).withElectionMillis(ELECTION_MILLIS))
-                .withService(service -> service.withRequestBytesMax(1 << 20));
+                .with(Flags.NAME, "m1")
+                .with(Flags.ADVERTISE_CLIENT_URLS, List.of("http://m1:2379"))
+                .with(Flags.HEARTBEAT_INTERVAL, 10)
+                .with(Flags.ELECTION_TIMEOUT, ELECTION_MILLIS)
+                .with(Flags.MAX_REQUEST_BYTES, 1 << 20);
         return new MemberSettings(0xC, ID, change.apply(config));
     }
 

@@ -14,7 +14,8 @@ import dev.quorate.mvcc.LeaseAttachments;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.mvcc.MvccWriter;
 import dev.quorate.schema.Buckets;
-import dev.quorate.server.config.CompactionConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.CountedMetrics;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -67,7 +68,9 @@ class CompactorTest {
                 task.run();
                 onPool = false;
             },
-            CompactionConfig.DEFAULTS.withBatchLimit(ROWS_PER_STEP).withBatchPause(Duration.ofNanos(PAUSE_NANOS)),
+            MemberConfig.DEFAULTS
+                    .with(Flags.COMPACTION_BATCH_LIMIT, ROWS_PER_STEP)
+                    .with(Flags.COMPACTION_SLEEP_INTERVAL, Duration.ofNanos(PAUSE_NANOS)),
             Long.MAX_VALUE,
             new CompactionTimes(CLOCK, metrics));
     private boolean installing;

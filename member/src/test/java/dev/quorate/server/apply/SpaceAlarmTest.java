@@ -12,6 +12,7 @@ import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.server.app.TestMember;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.runtime.AsyncDelays;
 import dev.quorate.server.runtime.SystemClock;
 import dev.quorate.server.service.ServiceSet;
@@ -32,8 +33,9 @@ class SpaceAlarmTest {
 
     /** A compaction of more than ten rows does not end. */
     private final TestMember test = new TestMember(
-            config -> config.withService(service -> service.withQuotaBytes(QUOTA_BYTES)
-                    .withCompaction(service.compaction().withBatchLimit(10).withBatchPause(Duration.ofHours(1)))),
+            config -> config.with(Flags.QUOTA_BACKEND_BYTES, QUOTA_BYTES)
+                    .with(Flags.COMPACTION_BATCH_LIMIT, 10)
+                    .with(Flags.COMPACTION_SLEEP_INTERVAL, Duration.ofHours(1)),
             voter(1),
             voter(2));
 

@@ -20,6 +20,7 @@ import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.TestMember;
+import dev.quorate.server.config.Flags;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -90,7 +91,7 @@ class ClusterServiceTest {
         assertThat(test.membership().members()).extracting(Member::id).containsExactly(1L, 2L, 4L);
 
         test.close();
-        test = new TestMember(config -> config.withCluster(own -> own.withLearnersMax(5)), voter(1), learner(2));
+        test = new TestMember(config -> config.with(Flags.MAX_LEARNERS, 5), voter(1), learner(2));
         test.log.lead(1);
         applyAddition(3, MemberRecords.encodeLearner(learner(3), 1));
         applyAddition(4, MemberRecords.encode(learner(4)));

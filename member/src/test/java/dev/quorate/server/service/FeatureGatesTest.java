@@ -12,7 +12,8 @@ import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.server.app.TestMember;
-import dev.quorate.server.config.LeaseConfig;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.MemberConfig;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,8 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /** Behaviour that the feature gates of etcd change. */
 class FeatureGatesTest {
-    private static TestMember leader(UnaryOperator<LeaseConfig> leases) {
-        TestMember test = new TestMember(config -> config.withService(service -> service.withLeases(leases)), voter(1));
+    private static TestMember leader(UnaryOperator<MemberConfig> gates) {
+        TestMember test = new TestMember(gates, voter(1));
         test.log.lead(1);
         get(test.services().leases().grant(new LeaseGrantRequest(60, 7)));
         return test;
@@ -30,7 +31,7 @@ class FeatureGatesTest {
 
     @Test
     void renewsKnownLeasesWithoutWaitingForTheApplyThread() {
-        try (TestMember test = leader(leases -> leases)) {
+        try (TestMember test = leader(config -> config)) {
             test.log.hold();
             test.log.lag(1);
             assertThat(get(test.services().leases().keepAlive(7)).ttlSeconds()).isEqualTo(60);
@@ -39,7 +40,7 @@ class FeatureGatesTest {
 
     @Test
     void waitsForTheApplyThreadWithoutFastKeepAlive() {
-        try (TestMember test = leader(leases -> leases.withFastKeepAlive(false))) {
+        try (TestMember test = leader(config -> config.with(FeatureGate.FAST_LEASE_KEEP_ALIVE, false))) {
             assertThat(get(test.services().leases().keepAlive(7)).ttlSeconds()).isEqualTo(60);
             test.log.hold();
             test.log.lag(1);
@@ -49,7 +50,7 @@ class FeatureGatesTest {
 
     @Test
     void revokesLeasesUnderLoadWithPriority() {
-        try (TestMember test = leader(leases -> leases.withPriorityRevoke(true))) {
+        try (TestMember test = leader(config -> config.with(FeatureGate.PRIORITY_REQUEST, true))) {
             test.log.hold(); // a proposal of a new leader's background tasks would end the lag
             test.log.lag(5001);
             CompletableFuture<?> put = test.services().kv().put(PutRequest.of(Bytes.utf8("k"), Bytes.utf8("v")));
@@ -60,7 +61,7 @@ class FeatureGatesTest {
             test.log.lag(10_001);
             fails(test.services().leases().revoke(7), EtcdError.REQUEST_TOO_MANY_REQUESTS);
         }
-        try (TestMember test = leader(leases -> leases)) {
+        try (TestMember test = leader(config -> config)) {
             Leases leases = test.services().leases();
             test.log.hold();
             test.log.lag(5001);
@@ -85,10 +86,8 @@ class FeatureGatesTest {
     @Test
     void reportsDefragmentationsToTheHealthServiceOnlyIfConfigured() {
         for (boolean stops : List.of(true, false)) {
-            try (TestMember test = new TestMember(
-                    config ->
-                            config.withMaintenance(maintenance -> maintenance.withStopServingOnDefragmentation(stops)),
-                    voter(1))) {
+            try (TestMember test =
+                    new TestMember(config -> config.with(FeatureGate.STOP_GRPC_SERVICE_ON_DEFRAG, stops), voter(1))) {
                 List<Boolean> serving = new CopyOnWriteArrayList<>();
                 test.services().health().whenServingChanges(serving::add);
                 get(test.services().maintenance().defragment());

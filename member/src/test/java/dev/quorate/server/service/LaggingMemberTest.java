@@ -21,6 +21,7 @@ import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandHeader;
 import dev.quorate.schema.Commands;
 import dev.quorate.server.app.TestMember;
+import dev.quorate.server.config.Flags;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -40,9 +41,7 @@ class LaggingMemberTest {
             .toList();
 
     private final TestMember test = new TestMember(
-            config -> config.withService(service -> service.withMemoryBytes(MemoryBudget.BYTES_MIN)),
-            voter(1),
-            voter(2));
+            config -> config.with(Flags.MEMORY_BUDGET_BYTES, MemoryBudget.BYTES_MIN), voter(1), voter(2));
     private final Kv kv = test.services().kv();
 
     @BeforeEach

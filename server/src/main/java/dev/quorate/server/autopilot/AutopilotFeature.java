@@ -19,6 +19,7 @@ import dev.quorate.server.backup.RestoreContext;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
@@ -67,7 +68,7 @@ public final class AutopilotFeature implements MemberFeature {
         embedded = settings.embedded();
         this.adapters = adapters;
         format = adapters.first(SnapshotFormat.class).orElse(null);
-        if (format == null && config.cluster().autopilot().restores()) {
+        if (format == null && config.get(Flags.INITIAL_SNAPSHOT).isPresent()) {
             throw new BootException(
                     "initial-snapshot needs a snapshot format on the class path: add quorate-storage-bbolt");
         }
@@ -78,7 +79,7 @@ public final class AutopilotFeature implements MemberFeature {
     @Override
     public void findCluster(FeatureHost host, RaftHost raft) {
         Actions actions = new Actions(host.metrics(), host.audit());
-        Path data = config.storage().dataDir();
+        Path data = config.get(Flags.DATA_DIR);
         raft.checkDirectory();
         Path spool = data.resolve("initial-snapshot.spool");
         RecoverFiles requests = new RecoverFiles(data, host.clock()::wallMillis);
@@ -225,12 +226,12 @@ public final class AutopilotFeature implements MemberFeature {
 
         @Override
         public boolean holdsLog() {
-            return DataDir.holdsLog(config.storage());
+            return DataDir.holdsLog(config);
         }
 
         @Override
         public boolean holdsStore() {
-            return DataDir.holdsStore(config.storage().dataDir());
+            return DataDir.holdsStore(config.get(Flags.DATA_DIR));
         }
 
         @Override

@@ -19,6 +19,7 @@ import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.timeline.Position;
@@ -167,7 +168,7 @@ final class ClusterSearch implements AutoCloseable {
         if (recovery == null && self.isForcing()) {
             beginRecovery(Trigger.FLAG);
         }
-        if (self.stored() == null && !self.config().cluster().forceNew()) {
+        if (self.stored() == null && !self.config().get(Flags.FORCE_NEW_CLUSTER)) {
             growth = Growth.begin(parts, files.hasFormat(), embedded);
         } else if (embedded && recovery == null && self.stored() != null) {
             growth = Growth.beginFromOneSeed(parts);

@@ -8,6 +8,7 @@ import dev.quorate.server.autopilot.decision.OldDataDecision;
 import dev.quorate.server.autopilot.decision.RecoveryDecision;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.timeline.Position;
 import java.util.Map;
 import java.util.Objects;
@@ -97,7 +98,7 @@ final class Copies {
     }
 
     private String pathOf(@Nullable String place) {
-        return place == null ? self.config().storage().dataDir().toString() : place;
+        return place == null ? self.config().get(Flags.DATA_DIR).toString() : place;
     }
 
     /** Returns the last entry of a log. A log that cannot be read counts as empty. */

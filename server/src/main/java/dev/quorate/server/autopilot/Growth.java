@@ -94,7 +94,7 @@ final class Growth {
         LocalInstance self = parts.self();
         if (!hasSnapshotFormat) {
             throw new AutopilotException(Sentences.growthWithoutFormat(self));
-        } else if (!MembershipReconciler.verifiesPeers(self.config().peers()) && isAuthEnabled()) {
+        } else if (!MembershipReconciler.verifiesPeers(self.config()) && isAuthEnabled()) {
             throw new AutopilotException(Sentences.growthWithoutCertificates(self));
         }
     }

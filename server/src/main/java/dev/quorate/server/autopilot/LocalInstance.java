@@ -5,6 +5,7 @@ import dev.quorate.api.model.Member;
 import dev.quorate.server.autopilot.decision.IdentityDecision;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.timeline.Lineage;
@@ -87,7 +88,7 @@ final class LocalInstance {
      * the flag does not act at the next start.
      */
     synchronized void write(Instance record) {
-        Instance next = record.withForceSeen(config.cluster().forceNew() && !forcing);
+        Instance next = record.withForceSeen(config.get(Flags.FORCE_NEW_CLUSTER) && !forcing);
         store.write(next.encode());
         setStored(next);
     }
@@ -119,7 +120,7 @@ final class LocalInstance {
     }
 
     List<String> peerUrls() {
-        InitialCluster own = InitialCluster.of(config.name(), config.peers().advertiseUrls());
+        InitialCluster own = InitialCluster.of(config.name(), config.get(Flags.INITIAL_ADVERTISE_PEER_URLS));
         return own.normalized().members().getOrDefault(config.name(), List.of());
     }
 
@@ -136,6 +137,6 @@ final class LocalInstance {
     }
 
     long electionMillis() {
-        return config.consensus().electionMillis();
+        return config.get(Flags.ELECTION_TIMEOUT);
     }
 }

@@ -16,8 +16,8 @@ import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
 import dev.quorate.server.autopilot.state.Obstacle;
 import dev.quorate.server.autopilot.state.Survey;
-import dev.quorate.server.config.AutopilotConfig;
-import dev.quorate.server.config.PeerConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.feature.Actions;
 import dev.quorate.server.replication.Replication;
 import java.util.HashSet;
@@ -105,12 +105,13 @@ final class MembershipReconciler {
     }
 
     boolean refusesJoins() {
-        return member.isAuthEnabled() && !verifiesPeers(self.config().peers());
+        return member.isAuthEnabled() && !verifiesPeers(self.config());
     }
 
-    static boolean verifiesPeers(PeerConfig peers) {
-        return peers.tls().settings().rules().clientsRequired()
-                && peers.listenUrls().stream().allMatch(url -> url.startsWith("https:") || url.startsWith("unixs:"));
+    static boolean verifiesPeers(MemberConfig config) {
+        return config.get(Flags.PEER_TLS.clientCertAuth)
+                && config.get(Flags.LISTEN_PEER_URLS).stream()
+                        .allMatch(url -> url.startsWith("https:") || url.startsWith("unixs:"));
     }
 
     synchronized boolean isHindered() {
@@ -195,15 +196,15 @@ final class MembershipReconciler {
                 .removeIf(one -> now - one.askedMillis > APPLICANT_ELECTIONS * self.electionMillis()
                         || member.membership().member(one.member.id()) != null
                         || member.membership().isRemoved(one.member.id()));
-        AutopilotConfig config = self.config().cluster().autopilot();
+        MemberConfig config = self.config();
         long commit = replication.consensus().status().commitIndex();
         AutopilotDecision decision = new AutopilotDecision(
                 self.seeds().members(),
                 current.sample(member.membership().members(), progress, caughtUp(), commit, now),
                 applicants.values().stream().map(Applicant::member).toList(),
-                config.learnersMax(),
+                config.autopilotLearnersMax(),
                 STABLE_ELECTIONS * self.electionMillis(),
-                config.removeAfter().toMillis());
+                config.get(Flags.AUTOPILOT_REMOVE_AFTER).toMillis());
         view = decision;
         return decision;
     }

@@ -34,6 +34,7 @@ import dev.quorate.server.backup.state.BackupContent;
 import dev.quorate.server.backup.state.BackupOrigin;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
 import dev.quorate.server.feature.Actions;
@@ -201,7 +202,7 @@ final class RepairSteps {
     /** A later attempt begins again, since the record of the instance names this step until the new log exists. */
     private void install(StorageEngine engine, KnownSnapshot known, long index) {
         RestorePoint point = initial == null ? null : initial.pointOf(known);
-        Path download = self.config().storage().dataDir().resolve("initial-snapshot.part");
+        Path download = self.config().get(Flags.DATA_DIR).resolve("initial-snapshot.part");
         try (SnapshotFile file = point == null
                 ? openChosen(known)
                 : point.open(

@@ -9,6 +9,7 @@ import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
+import dev.quorate.server.config.Flags;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +62,7 @@ final class SeedCalls {
      */
     void survey(List<String> further, Consumer<Survey> then) {
         Bytes request = state.get()
-                .asRequest(self.seeds().toString(), self.config().cluster().token())
+                .asRequest(self.seeds().toString(), self.config().get(Flags.INITIAL_CLUSTER_TOKEN))
                 .encode();
         Survey survey = new Survey(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
         long beganMillis = millis();
@@ -145,7 +146,7 @@ final class SeedCalls {
         } catch (RuntimeException e) {
             return refuse("the request is malformed");
         }
-        if (!report.token().equals(self.config().cluster().token())) {
+        if (!report.token().equals(self.config().get(Flags.INITIAL_CLUSTER_TOKEN))) {
             return refuse("it has another initial-cluster-token");
         }
         remember(report); // a caller with another list of seeds may have data too, so it must prevent a bootstrap

@@ -23,8 +23,8 @@ import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.state.KnownSnapshot;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.PeerConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.digest.Quarantine;
 import dev.quorate.server.timeline.Position;
@@ -73,14 +73,14 @@ final class Sentences {
         if (place != null) {
             return "the file \"autopilot\" in " + place + " is damaged: move that directory to a safe place";
         }
-        return "the file \"autopilot\" in data dir " + config.storage().dataDir()
+        return "the file \"autopilot\" in data dir " + config.get(Flags.DATA_DIR)
                 + " is damaged: move the data dir away if the cluster has a leader, and this instance joins again."
                 + " Otherwise move only that file away, and this instance starts as the member that its log names";
     }
 
     static String moved(LocalInstance self) {
         Member owner = self.now().self();
-        if (!self.isSeed() && self.peerUrls().equals(PeerConfig.DEFAULTS.advertiseUrls())) {
+        if (!self.isSeed() && self.peerUrls().equals(Flags.INITIAL_ADVERTISE_PEER_URLS.defaultValue())) {
             return belongsTo(owner, self) + "it is not in initial-cluster, and so has the default peer URL. Nothing was"
                     + " changed; list it there again, or set initial-advertise-peer-urls to "
                     + String.join(",", owner.peerUrls());
@@ -103,7 +103,7 @@ final class Sentences {
     }
 
     private static String belongsTo(Member owner, LocalInstance self) {
-        return "data dir " + self.config().storage().dataDir() + " belongs to " + AutopilotDecision.describe(owner)
+        return "data dir " + self.config().get(Flags.DATA_DIR) + " belongs to " + AutopilotDecision.describe(owner)
                 + ", not to " + self.config().name() + " at " + String.join(",", self.peerUrls()) + ": ";
     }
 
@@ -215,7 +215,7 @@ final class Sentences {
     }
 
     private static String cannotGrow(LocalInstance self) {
-        return "data dir " + self.config().storage().dataDir() + " holds a store that has run alone. It cannot become"
+        return "data dir " + self.config().get(Flags.DATA_DIR) + " holds a store that has run alone. It cannot become"
                 + " a cluster, since ";
     }
 
@@ -229,7 +229,7 @@ final class Sentences {
 
     /** @param isPlain false if the autopilot has bootstrapped the store, which then has random ids */
     static String loneStoreWithRecord(Member owner, LocalInstance self, boolean isPlain) {
-        Path record = self.config().storage().dataDir().resolve("member").resolve(DataDir.AUTOPILOT_RECORD);
+        Path record = self.config().get(Flags.DATA_DIR).resolve("member").resolve(DataDir.AUTOPILOT_RECORD);
         return belongsTo(owner, self) + "it has run alone with the autopilot. To make it a cluster, "
                 + (isPlain
                         ? "move the file " + record + " away, and start again"

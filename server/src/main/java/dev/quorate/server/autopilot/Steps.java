@@ -18,9 +18,8 @@ import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.autopilot.state.Repair.Step;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.backup.state.KnownSnapshot;
-import dev.quorate.server.config.ClusterConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.PeerConfig;
 import dev.quorate.server.feature.Actions;
 import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.runtime.MemberSettings;
@@ -78,7 +77,7 @@ final class Steps {
     void open() {
         Bytes record = store.read();
         Instance stored = record == null ? null : decode(null, record);
-        boolean flag = config.cluster().forceNew();
+        boolean flag = config.get(Flags.FORCE_NEW_CLUSTER);
         boolean usable = store.holdsData()
                 && (stored == null || stored.repair().equals(Repair.NONE))
                 && (flag || !holdsUnusedLog(stored));
@@ -101,7 +100,8 @@ final class Steps {
             self.setForcing(false); // only quoratectl recover may continue a cluster at new addresses
             return;
         }
-        if (config.cluster().autopilot().restores() && (usable || self.now().hasData())) {
+        if (config.get(Flags.INITIAL_SNAPSHOT).isPresent()
+                && (usable || self.now().hasData())) {
             LOG.info("initial-snapshot has no effect, since this instance has data");
         }
         if (flag && !self.isForcing()) {
@@ -122,7 +122,7 @@ final class Steps {
         boolean isEmpty = record == null
                 || (record.stage() == Stage.EMPTY && record.repair().equals(Repair.NONE));
         SurvivorLog log =
-                isEmpty && config.cluster().initialState() == ClusterConfig.State.NEW ? store.readLog() : null;
+                isEmpty && config.get(Flags.INITIAL_CLUSTER_STATE) == Flags.ClusterState.NEW ? store.readLog() : null;
         return log != null && !MemberIds.isRandom(log.memberId()) && log.isUnused() && !holdsKeys();
     }
 
@@ -150,7 +150,7 @@ final class Steps {
     /** Names the way to a cluster for a store that would grow, had it never run with the autopilot. */
     private void refuseLoneStore(Instance stored) {
         boolean hasDefaults = stored.name().equals(MemberConfig.DEFAULTS.name())
-                || stored.self().peerUrls().equals(PeerConfig.DEFAULTS.advertiseUrls());
+                || stored.self().peerUrls().equals(Flags.INITIAL_ADVERTISE_PEER_URLS.defaultValue());
         SurvivorLog log = hasDefaults ? store.readLog() : null;
         if (log != null && log.peerUrls().keySet().equals(Set.of(stored.id()))) {
             throw new AutopilotException(Sentences.loneStoreWithRecord(stored.self(), self, log.isPlain()));
@@ -420,7 +420,7 @@ final class Steps {
                 List.of(),
                 false,
                 self.now().agreedSeeds(),
-                config.cluster().forceNew(),
+                config.get(Flags.FORCE_NEW_CLUSTER),
                 raisesRevision ? Repair.of(Step.BUMP) : Repair.NONE);
         store.replaceLog(next.encode(), log, log.wholeAlone(self.peerUrls()));
         self.setStored(next);

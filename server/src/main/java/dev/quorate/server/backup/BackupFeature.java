@@ -14,6 +14,7 @@ import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.LogSource;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.feature.FeatureHost;
@@ -64,22 +65,20 @@ public final class BackupFeature implements MemberFeature {
     public void attach(RestoredMember restored) {
         FeatureHost services = host.join();
         View view = new View(restored.member(), restored.timeline().cluster());
-        Path folder = config.maintenance().backup().folder().orElse(null);
+        Path folder = config.get(Flags.BACKUP_DIR).orElse(null);
         long reserve = restored.volume().reserveBytes();
-        LongSupplier sharedReserve = () -> reserve > 0
-                        && folder != null
-                        && DurableFiles.isSameFileSystem(
-                                folder, config.storage().dataDir())
-                ? reserve
-                : 0;
+        LongSupplier sharedReserve =
+                () -> reserve > 0 && folder != null && DurableFiles.isSameFileSystem(folder, config.get(Flags.DATA_DIR))
+                        ? reserve
+                        : 0;
         BackupHost backups = new BackupHost(
-                config.maintenance().backup(),
+                config,
                 view,
                 restored.timeline(),
                 services.clock(),
                 services.metrics(),
                 task -> services.threads().start("quorate-backup", task),
-                TimeUnit.MILLISECONDS.toNanos(config.consensus().electionMillis()));
+                TimeUnit.MILLISECONDS.toNanos(config.get(Flags.ELECTION_TIMEOUT)));
         schedule.complete(new BackupSchedule(
                 backups, Objects.requireNonNull(locations.backups(format, view.memberId(), sharedReserve)), view));
     }
@@ -181,14 +180,14 @@ public final class BackupFeature implements MemberFeature {
         /** Without the autopilot, {@code initial-cluster} is often outdated. So is the member's own row in a clone. */
         @Override
         public BackupOwner owner() {
-            if (config.cluster().autopilot().enabled()) {
+            if (config.get(Flags.AUTOPILOT)) {
                 return BackupOwner.ofSeeds(config);
             }
-            List<String> urls = new ArrayList<>(config.peers().advertiseUrls());
+            List<String> urls = new ArrayList<>(config.get(Flags.INITIAL_ADVERTISE_PEER_URLS));
             member.membership().members().stream()
                     .filter(row -> !row.learner() && row.id() != memberId())
                     .forEach(row -> urls.addAll(row.peerUrls()));
-            return BackupOwner.of(config.cluster().token(), urls);
+            return BackupOwner.of(config.get(Flags.INITIAL_CLUSTER_TOKEN), urls);
         }
 
         @Override

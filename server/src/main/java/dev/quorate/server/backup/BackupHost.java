@@ -5,7 +5,8 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.server.backup.state.BackupOrigin;
 import dev.quorate.server.backup.state.KnownSnapshot;
-import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.timeline.io.TimelineExchange;
 import java.util.concurrent.Executor;
 
@@ -16,7 +17,7 @@ import java.util.concurrent.Executor;
  * @param electionNanos the election timeout of the cluster
  */
 record BackupHost(
-        BackupConfig config,
+        MemberConfig config,
         BackedUpCluster cluster,
         TimelineExchange exchange,
         Clock clock,
@@ -38,9 +39,9 @@ record BackupHost(
     /** Returns the retention as of now. */
     BackupRetention retention() {
         return new BackupRetention(
-                config.retention(),
-                (int) Math.min(Integer.MAX_VALUE, 3L * config.retention()),
-                config.interval(),
+                config.get(Flags.BACKUP_RETENTION),
+                (int) Math.min(Integer.MAX_VALUE, 3L * config.get(Flags.BACKUP_RETENTION)),
+                config.get(Flags.BACKUP_INTERVAL),
                 exchange.held(),
                 cluster.owner(),
                 clock.wallMillis(),

@@ -3,7 +3,8 @@ package dev.quorate.server.backup;
 
 import dev.quorate.api.platform.Clock;
 import dev.quorate.server.backup.segment.LogMark;
-import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import dev.quorate.server.timeline.TimelineState;
@@ -39,10 +40,10 @@ final class BackupLag {
     private long unknownNanos; // for which this member has led since it last read the location
     private long lateForNanos; // for which this member has led with a high lag
 
-    BackupLag(BackupConfig config, Clock clock) {
+    BackupLag(MemberConfig config, Clock clock) {
         this.clock = clock;
-        boolean archives = !config.logInterval().isZero();
-        Duration interval = archives ? config.logInterval() : config.interval();
+        boolean archives = !config.get(Flags.BACKUP_LOG_INTERVAL).isZero();
+        Duration interval = archives ? config.get(Flags.BACKUP_LOG_INTERVAL) : config.get(Flags.BACKUP_INTERVAL);
         long latest = interval.plusSeconds(90).toNanos();
         lateNanos = archives ? Math.min(latest, Math.max(TimeUnit.MINUTES.toNanos(1), 3 * interval.toNanos())) : latest;
         patienceNanos = archives ? FIRST_UPLOAD_NANOS : 0;

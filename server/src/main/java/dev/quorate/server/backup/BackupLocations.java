@@ -9,8 +9,8 @@ import dev.quorate.server.backup.state.TimelineSelection;
 import dev.quorate.server.backup.store.BackupBucket;
 import dev.quorate.server.backup.store.BackupFolder;
 import dev.quorate.server.backup.store.BackupStore;
-import dev.quorate.server.config.AutopilotConfig;
 import dev.quorate.server.config.ConfigRules;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InvalidSettingException;
 import dev.quorate.server.config.MemberConfig;
 import java.nio.file.Path;
@@ -33,18 +33,14 @@ public final class BackupLocations implements AutoCloseable {
     /** Checks URLs and keys, without the network. Throws {@link InvalidSettingException}. */
     public BackupLocations(MemberConfig config, Adapters adapters) {
         this.config = config;
-        backups = open("backup-url", config.maintenance().backup().url(), adapters);
-        AutopilotConfig autopilot = config.cluster().autopilot();
-        selection = TimelineSelection.parse(autopilot
-                .initialUrl()
-                .or(() -> autopilot.initialSnapshot().map(Path::toString))
-                .orElse(""));
-        autopilot.initialUrl().ifPresent(url -> ConfigRules.checkBucket("--initial-snapshot", selection.location()));
-        initial = open("initial-snapshot", autopilot.initialUrl().map(url -> selection.location()), adapters);
+        backups = open("backup-url", config.get(Flags.BACKUP_URL), adapters);
+        selection = TimelineSelection.parse(config.get(Flags.INITIAL_SNAPSHOT).orElse(""));
+        config.initialUrl().ifPresent(url -> ConfigRules.checkBucket("--initial-snapshot", selection.location()));
+        initial = open("initial-snapshot", config.initialUrl().map(url -> selection.location()), adapters);
     }
 
     private @Nullable BackupBucket open(String flag, Optional<String> url, Adapters adapters) {
-        Path keyFile = config.maintenance().backup().keyFile().orElse(null);
+        Path keyFile = config.get(Flags.BACKUP_KEY_FILE).orElse(null);
         try {
             return url.isEmpty() ? null : BackupBucket.open(url.get(), keyFile, adapters);
         } catch (IllegalArgumentException e) {
@@ -54,7 +50,7 @@ public final class BackupLocations implements AutoCloseable {
 
     /** Returns where the member writes its backups; null if it writes none. See {@link BackupFolder}. */
     public @Nullable BackupStore backups(SnapshotFormat format, long memberId, LongSupplier reserveBytes) {
-        Path folder = config.maintenance().backup().folder().orElse(null);
+        Path folder = config.get(Flags.BACKUP_DIR).orElse(null);
         return folder == null
                 ? backups
                 : new BackupFolder(folder.toAbsolutePath().normalize(), format, memberId, reserveBytes);
@@ -73,9 +69,7 @@ public final class BackupLocations implements AutoCloseable {
         if (initial != null) {
             return new InitialSnapshots(null, initial.keepingDownloads(spool), own, search);
         }
-        return config.cluster()
-                .autopilot()
-                .initialSnapshot()
+        return config.initialPath()
                 .map(path -> new InitialSnapshots(path.getFileSystem().getPath(selection.location()), own, search))
                 .orElse(null);
     }

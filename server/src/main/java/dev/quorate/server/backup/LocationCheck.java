@@ -7,6 +7,7 @@ import dev.quorate.log.Logs;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.store.BackupStore.FullException;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import java.io.IOException;
@@ -112,7 +113,7 @@ final class LocationCheck {
      */
     String findRival(TimelineId timeline, List<Entry> backups) {
         BackupRetention retention = host.retention();
-        Duration recent = host.config().interval().multipliedBy(2);
+        Duration recent = host.config().get(Flags.BACKUP_INTERVAL).multipliedBy(2);
         long now = host.clock().monotonicNanos();
         long appeared =
                 timeline.equals(listedTimeline) && now - listedNanos < recent.toNanos() ? now : now - recent.toNanos();

@@ -19,6 +19,7 @@ import dev.quorate.server.backup.segment.SegmentName;
 import dev.quorate.server.backup.segment.Writes;
 import dev.quorate.server.backup.state.BackupContent;
 import dev.quorate.server.backup.state.BackupOrigin;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
@@ -134,7 +135,7 @@ final class LogArchiver {
         tickNanos = now;
         dueNanos = led ? dueNanos : now;
         if ((leader ? now - dueNanos >= 0 : led) && startUpload()) {
-            dueNanos = now + host.config().logInterval().toNanos() - BackupSchedule.TICK_NANOS / 2;
+            dueNanos = now + host.config().get(Flags.BACKUP_LOG_INTERVAL).toNanos() - BackupSchedule.TICK_NANOS / 2;
         }
     }
 

@@ -6,6 +6,7 @@ import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.store.BackupName;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
@@ -53,7 +54,8 @@ final class OutvotedBackups {
                         catalog.addMarker(BackupName.markerOf(backup.name()));
                     }
                 }
-                for (Verdict verdict : host.config().logInterval().isZero() ? List.<Verdict>of() : verdicts) {
+                for (Verdict verdict :
+                        host.config().get(Flags.BACKUP_LOG_INTERVAL).isZero() ? List.<Verdict>of() : verdicts) {
                     catalog.addMarker(BackupName.markerOf(timeline.id(), verdict.member()));
                 }
             }

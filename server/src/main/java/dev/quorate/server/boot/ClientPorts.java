@@ -10,7 +10,8 @@ import dev.quorate.api.problem.Problem;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.ApiTransport;
 import dev.quorate.api.transport.ListenerSettings;
-import dev.quorate.server.config.ClientConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.startup.ReservedPorts;
 import java.io.IOException;
 import java.util.List;
@@ -35,20 +36,20 @@ final class ClientPorts implements AutoCloseable {
      *
      * @throws BootException if there is no transport, or an address cannot be used
      */
-    synchronized void reserve(ClientConfig config, Adapters adapters) {
-        if (config.listenUrls().isEmpty()) {
+    synchronized void reserve(MemberConfig config, Adapters adapters) {
+        if (config.get(Flags.LISTEN_CLIENT_URLS).isEmpty()) {
             return;
         }
         found = adapters.passed(ApiTransport.class)
                 .map(List::of)
                 .orElseGet(() -> adapters.all(ApiTransport.class).toList());
         if (found.isEmpty()) {
-            throw new BootException("no transport is on the class path to listen on " + config.listenUrls()
-                    + ": add quorate-transport-grpc");
+            throw new BootException("no transport is on the class path to listen on "
+                    + config.get(Flags.LISTEN_CLIENT_URLS) + ": add quorate-transport-grpc");
         }
         if (found.stream().anyMatch(ApiTransport::listensOnSockets)) {
-            reserved.reserve(config.listenUrls());
-            reserved.reserve(config.httpSettings().urls());
+            reserved.reserve(config.get(Flags.LISTEN_CLIENT_URLS));
+            reserved.reserve(config.get(Flags.LISTEN_CLIENT_HTTP_URLS));
         }
     }
 

@@ -7,7 +7,7 @@ import dev.quorate.api.security.CredentialProvider;
 import dev.quorate.api.security.TokenSigner;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.Logs;
-import dev.quorate.server.config.AuthConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.Credentials;
 import java.io.IOException;
@@ -48,13 +48,13 @@ final class CredentialSetup {
      * @return null if the class path has no implementation, so that users cannot log in with passwords
      * @throws BootException if the configured tokens are not available
      */
-    static @Nullable Credentials load(AuthConfig config, Executor executor, Adapters adapters) {
-        if (!config.isBcryptCostValid()) {
+    static @Nullable Credentials load(MemberConfig config, Executor executor, Adapters adapters) {
+        if (config.bcryptCost() != config.get(Flags.BCRYPT_COST)) {
             LOG.atWarn()
                     .addKeyValue("min-cost", 4)
                     .addKeyValue("max-cost", 31)
-                    .addKeyValue("default-cost", AuthConfig.DEFAULTS.bcryptCost())
-                    .addKeyValue("given-cost", config.bcryptCost())
+                    .addKeyValue("default-cost", config.bcryptCost())
+                    .addKeyValue("given-cost", config.get(Flags.BCRYPT_COST))
                     .log("use default bcrypt cost instead of the invalid given cost");
         }
         CredentialProvider provider = adapters.first(CredentialProvider.class).orElse(null);
@@ -69,15 +69,14 @@ final class CredentialSetup {
 
     /** Tokens matter only if a client can send one. */
     static void warnAboutTokens(MemberConfig config) {
-        if (config.service().auth().tokenType().equals("simple")
-                && !config.clients().listenUrls().isEmpty()) {
+        if (config.tokenType().equals("simple") && config.servesClients()) {
             LOG.warn("simple token is not cryptographically signed");
         }
     }
 
-    private static @Nullable TokenSigner signer(AuthConfig config, @Nullable CredentialProvider provider)
+    private static @Nullable TokenSigner signer(MemberConfig config, @Nullable CredentialProvider provider)
             throws IOException {
-        Map<String, String> options = options(config.token());
+        Map<String, String> options = options(config.get(Flags.AUTH_TOKEN));
         String type = config.tokenType();
         if (type.equals("simple")) {
             return null;

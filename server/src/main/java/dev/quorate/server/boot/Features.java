@@ -7,6 +7,7 @@ import dev.quorate.server.autopilot.AutopilotFeature;
 import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.backup.BackupFeature;
 import dev.quorate.server.backup.BackupLocations;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.StorageEngines;
@@ -28,14 +29,14 @@ final class Features {
     static List<MemberFeature> of(LaunchSettings settings, Adapters adapters, Carryover carryover) {
         MemberConfig config = settings.config();
         List<MemberFeature> features = new ArrayList<>();
-        String auditLog = config.service().auth().auditLog();
-        boolean autopilotOn = config.cluster().autopilot().enabled();
+        String auditLog = config.get(Flags.AUDIT_LOG);
+        boolean autopilotOn = config.get(Flags.AUTOPILOT);
         Supplier<String> keptData = () -> "";
         Supplier<Lineage> lineage = () -> Lineage.of(0);
         if (!auditLog.isEmpty()) {
             features.add(new AuditFeature(auditLog));
         }
-        boolean backupsOn = config.maintenance().backup().isEnabled();
+        boolean backupsOn = config.writesBackups();
         // It holds no resources until its first request.
         BackupLocations locations = autopilotOn || backupsOn ? new BackupLocations(config, adapters) : null;
         if (locations != null && autopilotOn && StorageEngines.isDurable(config, adapters)) {

@@ -13,6 +13,7 @@ import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;
 import dev.quorate.server.config.ConfigRules;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.text.DatabaseFlags;
@@ -62,10 +63,10 @@ public final class RunningMember implements AutoCloseable {
 
     private RunningMember(LaunchSettings settings, Metrics metrics, Adapters adapters, @Nullable Carryover carryover) {
         MemberConfig config = settings.config();
-        electionMillis = config.consensus().electionMillis();
+        electionMillis = config.get(Flags.ELECTION_TIMEOUT);
         startup = new MemberStartup(settings, metrics, adapters, carryover, lifecycle);
-        if (!config.peers().listenUrls().isEmpty()
-                || !config.clients().listenUrls().isEmpty()) {
+        if (!config.get(Flags.LISTEN_PEER_URLS).isEmpty()
+                || !config.get(Flags.LISTEN_CLIENT_URLS).isEmpty()) {
             startDelayThread();
         }
     }
@@ -140,7 +141,11 @@ public final class RunningMember implements AutoCloseable {
      * @throws BootException if the member cannot start; everything it had opened is closed again
      */
     public static RunningMember launch(MemberConfig config, Metrics metrics) {
-        return launch(LaunchSettings.of(config), metrics, Adapters.INSTALLED, new StartWaits());
+        return launch(
+                LaunchSettings.of(config),
+                metrics,
+                DatabaseFlags.addTo(Adapters.INSTALLED, config, null),
+                new StartWaits());
     }
 
     /** Starts a member with the adapters of an embedding program, which can end its waits for other machines. */
@@ -164,7 +169,7 @@ public final class RunningMember implements AutoCloseable {
         MemberConfig config = settings.config();
         try {
             if (adapters.passed(LogDatabase.class).isPresent()) {
-                DatabaseFlags.refuseRaftSettings(settings);
+                DatabaseFlags.refuseRaftSettings(config);
             }
             ConfigRules.check(config, StorageEngines.isDurable(config, adapters));
         } catch (IllegalArgumentException e) {
@@ -176,7 +181,7 @@ public final class RunningMember implements AutoCloseable {
             RunningMember running = new RunningMember(next, metrics, adapters, carryover);
             next = settings.forRestart();
             try {
-                DataDir.checkComplete(config.storage().dataDir()); // before self-signed certificates are written there
+                DataDir.checkComplete(config.get(Flags.DATA_DIR)); // before self-signed certificates are written there
                 running.startup.run(waits);
                 return running;
             } catch (RuntimeException | Error e) {

@@ -13,6 +13,7 @@ import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.Member;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.datadir.DirectoryLock;
 import dev.quorate.server.datadir.InstanceDir;
@@ -57,8 +58,8 @@ final class SharedStartup implements LogStartup {
         this.settings = settings;
         this.lock = lock;
         this.database = database;
-        folder = new InstanceDir(settings.config().storage().dataDir());
-        provider = StorageEngines.named(settings.config().storage().engine(), adapters);
+        folder = new InstanceDir(settings.config().get(Flags.DATA_DIR));
+        provider = StorageEngines.named(settings.config().get(Flags.STORAGE), adapters);
     }
 
     @Override

@@ -14,8 +14,8 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerTls;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.TlsConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.problem.check.PeerUrlCheck;
@@ -57,12 +57,12 @@ final class TlsSetup {
     /** Returns TLS for the client ports; null if there is none. */
     @Nullable
     Tls forClients() {
-        List<String> urls = new ArrayList<>(config.clients().listenUrls());
-        urls.addAll(config.clients().httpSettings().urls());
+        List<String> urls = new ArrayList<>(config.get(Flags.LISTEN_CLIENT_URLS));
+        urls.addAll(config.get(Flags.LISTEN_CLIENT_HTTP_URLS));
         if (urls.stream().anyMatch(TlsSetup::isSecure)) {
-            requireSuiteOfHttp2(config.clients().tls().settings().protocols());
+            requireSuiteOfHttp2(config.tls(Flags.CLIENT_TLS).protocols());
         }
-        TlsSettings settings = prepare(config.clients().tls(), "client", urls);
+        TlsSettings settings = prepare(Flags.CLIENT_TLS, "client", urls);
         for (String url : urls) {
             if (isSecure(url) && settings == null) {
                 throw new BootException("TLS key/cert (--cert-file, --key-file) must be provided for client url " + url
@@ -72,12 +72,12 @@ final class TlsSetup {
         Tls tls = settings == null
                 ? null
                 : load(settings.withRules(settings.rules().withClientAddress(false)), "client");
-        TlsSettings given = config.clients().tls().settings();
+        TlsSettings given = config.tls(Flags.CLIENT_TLS);
         if (given.rules().clientsRequired()) {
             requireVerification(given, "--client-cert-auth", "", urls);
         } else if (!given.files().trustedCaFile().isEmpty()
                 && (urls.stream().anyMatch(TlsSetup::isSecure)
-                        || config.clients().metricsUrls().stream().noneMatch(TlsSetup::isSecure))) {
+                        || config.get(Flags.LISTEN_METRICS_URLS).stream().noneMatch(TlsSetup::isSecure))) {
             requireVerification(given, "--trusted-ca-file", "", urls);
         }
         if (tls != null && urls.stream().anyMatch(TlsSetup::isSecure)) {
@@ -127,10 +127,10 @@ final class TlsSetup {
      */
     @Nullable
     Tls forMetrics() {
-        if (config.clients().metricsUrls().stream().noneMatch(TlsSetup::isSecure)) {
+        if (config.get(Flags.LISTEN_METRICS_URLS).stream().noneMatch(TlsSetup::isSecure)) {
             return null;
         }
-        TlsSettings settings = prepare(config.clients().tls(), "client", List.of());
+        TlsSettings settings = prepare(Flags.CLIENT_TLS, "client", List.of());
         if (settings == null) {
             throw new BootException(
                     "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url");
@@ -143,23 +143,20 @@ final class TlsSetup {
     /** Returns the TLS configuration for peers; null if there is none. */
     @Nullable
     PeerTls forPeers() {
-        TlsSettings settings =
-                prepare(config.peers().tls(), "peer", config.peers().listenUrls());
-        for (String url : config.peers().listenUrls()) {
+        TlsSettings settings = prepare(Flags.PEER_TLS, "peer", config.get(Flags.LISTEN_PEER_URLS));
+        for (String url : config.get(Flags.LISTEN_PEER_URLS)) {
             if (isSecure(url) && settings == null) {
                 throw new BootException("cannot listen on TLS for "
                         + MemberUrl.parse(url).address().replace("localhost", "127.0.0.1")
                         + ": KeyFile and CertFile are not presented");
             }
         }
-        TlsSettings given = config.peers().tls().settings();
+        TlsSettings given = config.tls(Flags.PEER_TLS);
         if (given.rules().clientsRequired()) {
-            requireVerification(
-                    given, "--peer-client-cert-auth", "peer-", config.peers().listenUrls());
+            requireVerification(given, "--peer-client-cert-auth", "peer-", config.get(Flags.LISTEN_PEER_URLS));
         } else if (!given.files().trustedCaFile().isEmpty()
-                && config.peers().listenUrls().stream().anyMatch(TlsSetup::isSecure)) {
-            requireVerification(
-                    given, "--peer-trusted-ca-file", "peer-", config.peers().listenUrls());
+                && config.get(Flags.LISTEN_PEER_URLS).stream().anyMatch(TlsSetup::isSecure)) {
+            requireVerification(given, "--peer-trusted-ca-file", "peer-", config.get(Flags.LISTEN_PEER_URLS));
         }
         if (settings == null) {
             return null;
@@ -180,9 +177,9 @@ final class TlsSetup {
      * of its own. Source: etcd v3.7.1, {@code PeerURLsMapAndToken} in {@code embed/config.go}.
      */
     private String serverName(TlsSettings settings) {
-        boolean first = !DataDir.holdsLog(config.storage());
+        boolean first = !DataDir.holdsLog(config);
         return first && settings.files().trustedCaFile().isEmpty()
-                ? config.cluster().discovery().domain()
+                ? config.discovery().domain()
                 : "";
     }
 
@@ -212,19 +209,19 @@ final class TlsSetup {
                 .map(MemberUrl::parse)
                 .filter(url -> url.isSecure()
                         && !url.isUnix()
-                        && config.cluster().discovery().domain().isEmpty())
+                        && config.discovery().domain().isEmpty())
                 .map(MemberUrl::host)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns the settings with a self-signed certificate if there should be one; null if there is no certificate. */
-    private @Nullable TlsSettings prepare(TlsConfig tls, String side, List<String> urls) {
-        TlsSettings settings = tls.settings();
+    private @Nullable TlsSettings prepare(Flags.TlsSide tls, String side, List<String> urls) {
+        TlsSettings settings = config.tls(tls);
         if (settings.files().isEmpty()) {
-            if (!tls.auto()) {
+            if (!config.get(tls.autoTls)) {
                 return null;
             }
-            return settings.withSelfSigned(selfSigned(side, urls, tls.selfSignedYears()));
+            return settings.withSelfSigned(selfSigned(side, urls, config.get(Flags.SELF_SIGNED_CERT_VALIDITY)));
         }
         for (String url : urls) {
             if (!isSecure(url)) {
@@ -234,7 +231,7 @@ final class TlsSetup {
                                 + " files");
             }
         }
-        if (tls.auto()) {
+        if (config.get(tls.autoTls)) {
             LOG.warn("ignoring {} auto TLS since certs given", side);
         }
         return settings;
@@ -244,7 +241,7 @@ final class TlsSetup {
         try {
             return provider()
                     .selfSigned(
-                            config.storage().dataDir().resolve("fixtures").resolve(side),
+                            config.get(Flags.DATA_DIR).resolve("fixtures").resolve(side),
                             urls.stream()
                                     .map(url -> MemberUrl.parse(url).host())
                                     .toList(),

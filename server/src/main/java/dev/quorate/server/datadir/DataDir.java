@@ -15,7 +15,8 @@ import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.BootException;
-import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.timeline.io.TimelineFile;
 import dev.quorate.server.transfer.ReceivedSnapshots;
 import dev.quorate.server.transfer.StoreReplacement;
@@ -687,8 +688,8 @@ public final class DataDir implements AutoCloseable {
     }
 
     /** Returns whether the configured log directory contains a log. */
-    public static boolean holdsLog(StorageConfig config) {
-        return newestLogFile(config.walDir().orElse(RecoveredLog.wal(member(config.dataDir()))))
+    public static boolean holdsLog(MemberConfig config) {
+        return newestLogFile(config.get(Flags.WAL_DIR).orElse(RecoveredLog.wal(member(config.get(Flags.DATA_DIR)))))
                 .isPresent();
     }
 

@@ -4,7 +4,8 @@ package dev.quorate.server.datadir;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.server.boot.BootException;
-import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,8 +41,8 @@ public final class InstanceDir {
     }
 
     /** Refuses a new Raft member in the data directory of an instance, whose database URL may have been forgotten. */
-    public static void refuseNewMember(StorageConfig config) {
-        Path data = config.dataDir();
+    public static void refuseNewMember(MemberConfig config) {
+        Path data = config.get(Flags.DATA_DIR);
         Path folder = data.resolve(FOLDER);
         if (Files.isDirectory(folder) && !DataDir.holdsLog(config) && !DataDir.holdsStore(data)) {
             throw new BootException("data dir " + data + " has the folder of an instance on PostgreSQL, but no database"

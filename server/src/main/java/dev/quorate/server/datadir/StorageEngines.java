@@ -5,6 +5,7 @@ import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.log.Logs;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import java.io.IOException;
 import java.io.InputStream;
@@ -97,7 +98,7 @@ public final class StorageEngines {
     /** Returns whether the configured engine is durable. An unknown engine counts as durable, and fails to open. */
     public static boolean isDurable(MemberConfig config, Adapters adapters) {
         return adapters.usable(StorageEngineProvider.class, reportedByNamed -> {}).stream()
-                .filter(provider -> provider.name().equals(config.storage().engine()))
+                .filter(provider -> provider.name().equals(config.get(Flags.STORAGE)))
                 .findFirst()
                 .map(StorageEngineProvider::durable)
                 .orElse(true);
@@ -105,7 +106,7 @@ public final class StorageEngines {
 
     /** Returns a configuration with the engine that has written its data directory, if the directory has a store. */
     public static MemberConfig detect(MemberConfig config) {
-        Optional<String> stored = DataDir.storedEngine(config.storage().dataDir());
-        return stored.isEmpty() ? config : config.withStorage(storage -> storage.withEngine(stored.get()));
+        Optional<String> stored = DataDir.storedEngine(config.get(Flags.DATA_DIR));
+        return stored.isEmpty() ? config : config.with(Flags.STORAGE, stored.get());
     }
 }

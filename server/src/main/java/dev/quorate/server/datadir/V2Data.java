@@ -8,7 +8,8 @@ import dev.quorate.raft.log.WalSurvey;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.BootException;
-import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -41,18 +42,18 @@ public final class V2Data {
     /** Beginnings of nodes in the JSON of a store. They cannot occur in a value, whose quotes are escaped. */
     private static final List<String> MARKS = List.of("\"Path\":\"/1/", "\"Path\":\"/2/users/", "\"Path\":\"/2/roles/");
 
-    private final StorageConfig config;
+    private final MemberConfig config;
     private final boolean discard;
     private boolean checked;
 
-    public V2Data(StorageConfig config, boolean discard) {
+    public V2Data(MemberConfig config) {
         this.config = config;
-        this.discard = discard;
+        discard = config.discardsV2Data();
     }
 
     /** Checks a directory that Quorate has never locked. Called before any file is created. */
     public void checkIfForeign() {
-        if (!Files.exists(config.dataDir().resolve("member").resolve("LOCK"))) {
+        if (!Files.exists(config.get(Flags.DATA_DIR).resolve("member").resolve("LOCK"))) {
             check();
         }
     }
@@ -66,9 +67,9 @@ public final class V2Data {
 
     private void check() {
         checked = true;
-        Path data = config.dataDir();
-        WalSurvey log =
-                new WalSurvey(config.walDir().orElse(data.resolve("member").resolve("wal")));
+        Path data = config.get(Flags.DATA_DIR);
+        WalSurvey log = new WalSurvey(
+                config.get(Flags.WAL_DIR).orElse(data.resolve("member").resolve("wal")));
         if (log.isEmpty() || log.endsWithOwnRecord()) {
             return;
         }
@@ -81,7 +82,8 @@ public final class V2Data {
             throw new BootException("data dir " + data + " holds keys or users of etcd's v2 API, which this member"
                     + " would hide and later delete. To keep them, stop all members and run \"quoratectl migrate"
                     + " --data-dir=" + data
-                    + config.walDir().map(wal -> " --wal-dir=" + wal).orElse("") + "\" for each. " + HOW_TO_DISCARD);
+                    + config.get(Flags.WAL_DIR).map(wal -> " --wal-dir=" + wal).orElse("") + "\" for each. "
+                    + HOW_TO_DISCARD);
         }
         LOG.atWarn().addKeyValue("data-dir", data).log("discarding the data of the v2 API");
     }

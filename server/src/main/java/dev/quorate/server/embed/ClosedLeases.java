@@ -8,6 +8,7 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.log.Logs;
 import dev.quorate.server.app.Member;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.spi.BuildVersion;
@@ -112,13 +113,13 @@ record ClosedLeases(Member member, Clock clock) {
 
     private boolean isAlone() {
         MemberConfig config = member.settings().config();
-        return config.clients().listenUrls().isEmpty()
-                && config.clients().httpSettings().urls().isEmpty()
+        return config.get(Flags.LISTEN_CLIENT_URLS).isEmpty()
+                && config.get(Flags.LISTEN_CLIENT_HTTP_URLS).isEmpty()
                 && member.soleTerm() != 0;
     }
 
     private Path file() {
-        return DataDir.member(member.settings().config().storage().dataDir()).resolve("closed");
+        return DataDir.member(member.settings().config().get(Flags.DATA_DIR)).resolve("closed");
     }
 
     private static long checksum(ByteBuffer record) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.embed;
 
-import dev.quorate.server.config.text.DatabaseFlags;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.text.TextSettings;
 import java.io.File;
 import java.net.URLDecoder;
@@ -64,7 +64,7 @@ record EmbeddedUrl(@Nullable Path directory, Map<String, String> parameters) {
             (setting ? own : driver).add(parameter);
         }
         Map<String, String> parameters = parameters(own.toString());
-        if (parameters.put(DatabaseFlags.URL, parts[0] + driver) != null) {
+        if (parameters.put(Flags.DATABASE_URL.name(), parts[0] + driver) != null) {
             throw new IllegalArgumentException("the URL names a database already: remove its parameter database-url");
         }
         return new EmbeddedUrl(null, parameters);

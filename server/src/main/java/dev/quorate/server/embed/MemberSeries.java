@@ -8,6 +8,7 @@ import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.Carryover;
 import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.runtime.StartWaits;
@@ -46,12 +47,12 @@ final class MemberSeries implements AutoCloseable {
     }
 
     boolean hasAutopilot() {
-        return settings.config().cluster().autopilot().enabled();
+        return settings.config().get(Flags.AUTOPILOT);
     }
 
     RunningMember launch(StartWaits waits) {
         if (directory != null && !(directory.equals(directoryKey()) && holdsData())) {
-            throw new BootException("data dir " + settings.config().storage().dataDir()
+            throw new BootException("data dir " + settings.config().get(Flags.DATA_DIR)
                     + " was deleted, emptied or replaced while the store was open");
         }
         LaunchSettings now = settings;
@@ -90,10 +91,9 @@ final class MemberSeries implements AutoCloseable {
     /** A member that rejoins has set its data aside. Beside such a copy, the autopilot creates no empty store. */
     private boolean holdsData() {
         try {
-            return DataDir.holdsLog(settings.config().storage())
+            return DataDir.holdsLog(settings.config())
                     || (hasAutopilot()
-                            && !InstanceFolder.copiesIn(
-                                            settings.config().storage().dataDir())
+                            && !InstanceFolder.copiesIn(settings.config().get(Flags.DATA_DIR))
                                     .isEmpty());
         } catch (IOException e) {
             throw unreadable(e);
@@ -102,7 +102,7 @@ final class MemberSeries implements AutoCloseable {
 
     /** Only the autopilot replaces the folder {@code member}. Windows has no file keys. */
     private Object directoryKey() {
-        Path data = settings.config().storage().dataDir();
+        Path data = settings.config().get(Flags.DATA_DIR);
         Path folder = hasAutopilot() ? data : DataDir.member(data);
         try {
             Object key = Files.exists(folder)
@@ -116,7 +116,7 @@ final class MemberSeries implements AutoCloseable {
 
     private BootException unreadable(IOException cause) {
         return new BootException(
-                "cannot read data dir " + settings.config().storage().dataDir() + ": " + FailureText.of(cause), cause);
+                "cannot read data dir " + settings.config().get(Flags.DATA_DIR) + ": " + FailureText.of(cause), cause);
     }
 
     /** Releases the directory. The last member must be closed. */

@@ -22,7 +22,6 @@ import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.store.BackupBucket;
 import dev.quorate.server.backup.store.BackupFolder;
 import dev.quorate.server.backup.store.BackupStore;
-import dev.quorate.server.config.BackupConfig;
 import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.StorageEngines;
@@ -72,7 +71,7 @@ public final class BackupFetch {
         if (location.contains("#timelines=")) {
             throw new IllegalArgumentException(
                     "only --initial-snapshot takes #timelines; remove it, and use --timeline");
-        } else if (BackupConfig.isUrl(location)) {
+        } else if (ConfigRules.isUrl(location)) {
             ConfigRules.checkBucket("the location", location);
             return BackupBucket.open(location, keyFile, Adapters.INSTALLED);
         } else if (location.isEmpty() || !Files.isDirectory(Path.of(location))) {

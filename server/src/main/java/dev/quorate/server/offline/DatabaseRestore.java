@@ -18,6 +18,7 @@ import dev.quorate.raft.spi.SharedLog.StoredSnapshot;
 import dev.quorate.raft.spi.SharedLog.Tail;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.schema.Buckets;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.text.DatabaseFlags;
 import dev.quorate.server.shared.SharedMember;
 import dev.quorate.server.shared.log.ImportedLog;
@@ -36,12 +37,12 @@ import org.apiguardian.api.API;
  * Restores a snapshot file into a database whose store was never written. The data is uploaded and verified as an
  * unpublished snapshot, so only the last statement changes the store.
  *
- * @param flags the values of an instance's {@code database-*} flags
+ * @param config the values of an instance's {@code database-*} flags
  * @param bump the store's revisions exceed the snapshot's by more than this
  * @param dryRun whether to check only the flags and the file, without contacting the database
  */
 @API(status = API.Status.INTERNAL)
-public record DatabaseRestore(DatabaseFlags flags, boolean skipHashCheck, long bump, boolean dryRun) {
+public record DatabaseRestore(MemberConfig config, boolean skipHashCheck, long bump, boolean dryRun) {
     private static final String AGAIN = "Nothing was restored; run the command again";
     private static final String WRITTEN =
             "the store in this schema has been written, by an instance or another restore, and is left unchanged. Restore into an unused --database-schema, before any instance starts on it";
@@ -59,8 +60,9 @@ public record DatabaseRestore(DatabaseFlags flags, boolean skipHashCheck, long b
      * @param progress receives the finished share of the upload and its verification
      */
     public Result run(Path snapshot, DoubleConsumer progress) throws IOException {
-        LogDatabase database =
-                flags.addTo(Adapters.INSTALLED).passed(LogDatabase.class).orElseThrow();
+        LogDatabase database = DatabaseFlags.addTo(Adapters.INSTALLED, config, null)
+                .passed(LogDatabase.class)
+                .orElseThrow();
         try (CheckedSnapshot source = CheckedSnapshot.open(snapshot, skipHashCheck)) {
             source.awaitHash();
             SnapshotFile file = source.file();

@@ -8,6 +8,7 @@ import dev.quorate.schema.AuthCommand;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.Commands;
 import dev.quorate.server.app.LogReplay;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.Threads;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.List;
 /** Applies the commands that a stopped member has in its log but not in its store, as its next start would. */
 final class PendingCommands {
     /** The member's own quota is not known. */
-    static final MemberConfig UNLIMITED = MemberConfig.DEFAULTS.withService(service -> service.withQuotaBytes(-1));
+    static final MemberConfig UNLIMITED = MemberConfig.DEFAULTS.with(Flags.QUOTA_BACKEND_BYTES, -1);
 
     private PendingCommands() {}
 

@@ -16,7 +16,8 @@ import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.raft.spi.Random;
 import dev.quorate.raft.spi.StateMachine;
 import dev.quorate.server.app.Member;
-import dev.quorate.server.config.ConsensusConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.replication.RequestIds;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.MemberSettings;
@@ -112,12 +113,12 @@ public final class MemberAssembly {
     public RaftNode startRaft(
             StoredLog stored, RaftLog log, LogLimits limits, StateMachine stateMachine, CompletionStage<?> admission)
             throws IOException {
-        ConsensusConfig consensus = settings.config().consensus();
+        MemberConfig config = settings.config();
         NodeTimes times = NodeTimes.of(
-                consensus.heartbeatMillis(),
-                consensus.electionMillis(),
-                consensus.preVote(),
-                consensus.initialElectionTickAdvance());
+                config.get(Flags.HEARTBEAT_INTERVAL),
+                config.get(Flags.ELECTION_TIMEOUT),
+                config.get(Flags.PRE_VOTE),
+                config.get(Flags.INITIAL_ELECTION_TICK_ADVANCE));
         return RaftNode.start(
                 new RaftConfig(
                         settings.memberId(),

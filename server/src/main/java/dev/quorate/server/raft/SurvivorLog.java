@@ -16,8 +16,8 @@ import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.Commands;
 import dev.quorate.schema.MemberRecords;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.PeerConfig;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
 import java.util.ArrayList;
@@ -171,7 +171,9 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
     public boolean isPlain() {
         Member row = rows.member(memberId);
         return hasAlwaysBeenAlone()
-                && (PeerConfig.DEFAULTS.advertiseUrls().equals(peerUrls().get(memberId))
+                && (Flags.INITIAL_ADVERTISE_PEER_URLS
+                                .defaultValue()
+                                .equals(peerUrls().get(memberId))
                         || (row != null && row.name().equals(MemberConfig.DEFAULTS.name())));
     }
 

@@ -16,7 +16,8 @@ import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.LogSource;
 import dev.quorate.server.backup.state.BackupContent;
 import dev.quorate.server.backup.state.BackupOwner;
-import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.runtime.CountedMetrics;
 import dev.quorate.server.timeline.Lineage;
@@ -101,10 +102,10 @@ final class ArchiveMember implements BackedUpCluster, LogSource, LogReader, Cloc
         durable = applied;
         location = world.locations.get(place % world.locations.size());
         history.set(stored, Timelines.idOf(stored) == 0 ? history.firstSerial() : 0);
-        BackupConfig config = BackupConfig.DEFAULTS
-                .withInterval(world.interval)
-                .withRetention(world.retention)
-                .withLogInterval(world.logInterval);
+        MemberConfig config = MemberConfig.DEFAULTS
+                .with(Flags.BACKUP_INTERVAL, world.interval)
+                .with(Flags.BACKUP_RETENTION, world.retention)
+                .with(Flags.BACKUP_LOG_INTERVAL, world.logInterval);
         TimelineExchange exchange = new TimelineExchange(history, this, this, Runnable::run, world.random::nextLong);
         schedule = new BackupSchedule(
                 new BackupHost(config, this, exchange, this, metrics, world.turns, world.electionMillis * 1_000_000),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.platform.Clock;
 import dev.quorate.server.backup.segment.LogMark;
-import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.timeline.Timeline;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class BackupLagTest implements Clock {
     private static final Timeline FIRST = Timelines.of(7);
     private static final Timeline NEXT = Timelines.of(8);
 
-    private final BackupLag lag = new BackupLag(BackupConfig.DEFAULTS, this);
+    private final BackupLag lag = new BackupLag(MemberConfig.DEFAULTS, this);
     private long seconds;
     private long errorSeconds;
 

@@ -20,7 +20,8 @@ import dev.quorate.server.backup.store.BackupBucket;
 import dev.quorate.server.backup.store.BackupFolder;
 import dev.quorate.server.backup.store.BackupName;
 import dev.quorate.server.backup.store.BackupStore;
-import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.runtime.CountedMetrics;
 import dev.quorate.server.timeline.Ancestry;
@@ -46,7 +47,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -211,7 +211,8 @@ class BackupScheduleTest {
             }
         };
         history.set(HISTORY.withSerial(Timelines.serialOf(history.get())));
-        BackupConfig config = new BackupConfig(Optional.of(work.resolve("backups")), INTERVAL, retention);
+        MemberConfig config =
+                MemberConfig.DEFAULTS.with(Flags.BACKUP_INTERVAL, INTERVAL).with(Flags.BACKUP_RETENTION, retention);
         TimelineExchange exchange = new TimelineExchange(history, new Cluster(), new Calls(), Runnable::run, () -> 9);
         schedule = new BackupSchedule(
                 new BackupHost(config, new Cluster(), exchange, clock, metrics, worker, TimeUnit.SECONDS.toNanos(1)),

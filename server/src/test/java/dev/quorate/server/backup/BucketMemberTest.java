@@ -16,7 +16,7 @@ import dev.quorate.server.backup.segment.SegmentName;
 import dev.quorate.server.backup.store.BackupBucket;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
-import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.StartWaits;
@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,7 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real member whose uploads to a bucket hang or fail. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BucketMemberTest {
-    private static final BackupConfig BUCKET = BackupConfig.DEFAULTS.withUrl(Optional.of("s3://bucket/prefix"));
+    private static final MemberConfig BUCKET =
+            MemberConfig.DEFAULTS.with(Flags.BACKUP_URL, Optional.of("s3://bucket/prefix"));
 
     @TempDir
     Path folder;
@@ -109,18 +109,15 @@ class BucketMemberTest {
         }
     }
 
-    private MemberConfig with(BackupConfig backup) {
-        return MemberConfig.DEFAULTS
-                .withStorage(storage -> storage.withEngine("h2").withDataDir(folder))
-                .withConsensus(raft -> raft.withHeartbeatMillis(10).withElectionMillis(100))
-                .withMaintenance(all -> all.withBackup(any -> backup));
+    private MemberConfig with(MemberConfig backup) {
+        return backup.with(Flags.STORAGE, "h2")
+                .with(Flags.DATA_DIR, folder)
+                .with(Flags.HEARTBEAT_INTERVAL, 10)
+                .with(Flags.ELECTION_TIMEOUT, 100);
     }
 
-    private MemberConfig restoring(@Nullable Path path, String url) {
-        return with(BUCKET)
-                .withCluster(cluster -> cluster.withAutopilot(cluster.autopilot()
-                        .withInitialSnapshot(Optional.ofNullable(path))
-                        .withInitialUrl(Optional.of(url))));
+    private MemberConfig restoring(String url) {
+        return with(BUCKET).with(Flags.INITIAL_SNAPSHOT, Optional.of(url));
     }
 
     private RunningMember launch(MemberConfig config) {
@@ -137,8 +134,8 @@ class BucketMemberTest {
     @Test
     @Tag("slow")
     void servesWritesAndStopsWhileABackupAndASegmentHang() throws InterruptedException {
-        try (RunningMember member =
-                launch(with(BUCKET.withLogInterval(Duration.ofSeconds(1)))).awaitReady()) {
+        try (RunningMember member = launch(with(BUCKET.with(Flags.BACKUP_LOG_INTERVAL, Duration.ofSeconds(1))))
+                .awaitReady()) {
             for (int upload = 0; upload < 2; upload++) {
                 hanging.acquire();
                 write(member);
@@ -154,7 +151,9 @@ class BucketMemberTest {
     void archivesTheEntriesThatSeveralBackupsHavePassed() throws IOException {
         RefusingBucket bucket = new RefusingBucket();
         Duration second = Duration.ofSeconds(1);
-        BackupConfig often = BUCKET.withLogInterval(second).withInterval(second).withRetention(999);
+        MemberConfig often = BUCKET.with(Flags.BACKUP_LOG_INTERVAL, second)
+                .with(Flags.BACKUP_INTERVAL, second)
+                .with(Flags.BACKUP_RETENTION, 999);
         try (RunningMember member = launch(with(often), bucket).awaitReady()) {
             Conditions.await("a backup with segments", () -> {
                 write(member);
@@ -202,22 +201,27 @@ class BucketMemberTest {
 
     @Test
     void refusesWrongSettingsBeforeItWritesAnything() {
-        BackupConfig none = BackupConfig.DEFAULTS;
+        MemberConfig none = MemberConfig.DEFAULTS;
         Optional<Path> path = Optional.of(folder.resolve("other"));
         Duration second = Duration.ofSeconds(1);
-        assertRefused(with(BUCKET.withFolder(path)), "choose --backup-dir or --backup-url");
-        assertRefused(with(none.withFolder(Optional.of(Path.of("s3://bucket")))), "use --backup-url for a bucket");
-        assertRefused(with(none.withUrl(Optional.of("s3://bucket/a.db?region=x"))), "--backup-url names a file");
-        assertRefused(with(none.withFolder(path).withKeyFile(path)), "--backup-key-file needs --backup-url");
-        assertRefused(with(BUCKET.withRetention(0)), "--backup-retention must be >0");
-        assertRefused(with(BUCKET.withLogInterval(Duration.ofMillis(999))), "must be 0 or at least 1s");
-        assertRefused(with(BUCKET.withLogInterval(second.negated())), "must be 0 or at least 1s");
-        assertRefused(with(none.withLogInterval(second)), "needs --backup-url or --backup-dir");
+        assertRefused(with(BUCKET.with(Flags.BACKUP_DIR, path)), "choose --backup-dir or --backup-url");
         assertRefused(
-                with(BUCKET.withLogInterval(second)).withStorage(storage -> storage.withEngine("memory")),
+                with(none.with(Flags.BACKUP_DIR, Optional.of(Path.of("s3://bucket")))),
+                "use --backup-url for a bucket");
+        assertRefused(
+                with(none.with(Flags.BACKUP_URL, Optional.of("s3://bucket/a.db?region=x"))),
+                "--backup-url names a file");
+        assertRefused(
+                with(none.with(Flags.BACKUP_DIR, path).with(Flags.BACKUP_KEY_FILE, path)),
+                "--backup-key-file needs --backup-url");
+        assertRefused(with(BUCKET.with(Flags.BACKUP_RETENTION, 0)), "--backup-retention must be >0");
+        assertRefused(with(BUCKET.with(Flags.BACKUP_LOG_INTERVAL, Duration.ofMillis(999))), "must be 0 or at least 1s");
+        assertRefused(with(BUCKET.with(Flags.BACKUP_LOG_INTERVAL, second.negated())), "must be 0 or at least 1s");
+        assertRefused(with(none.with(Flags.BACKUP_LOG_INTERVAL, second)), "needs --backup-url or --backup-dir");
+        assertRefused(
+                with(BUCKET.with(Flags.BACKUP_LOG_INTERVAL, second)).with(Flags.STORAGE, "memory"),
                 "--backup-log-interval needs a WAL");
-        assertRefused(restoring(folder, "s3://bucket"), "--initial-snapshot is either a path or a URL");
-        assertRefused(restoring(null, "s3://bucket/backup.db.gz.age"), "--initial-snapshot names a file");
-        assertRefused(restoring(null, "s3://bucket.db"), "--initial-snapshot needs --autopilot");
+        assertRefused(restoring("s3://bucket/backup.db.gz.age"), "--initial-snapshot names a file");
+        assertRefused(restoring("s3://bucket.db"), "--initial-snapshot needs --autopilot");
     }
 }

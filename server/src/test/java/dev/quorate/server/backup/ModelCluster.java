@@ -9,7 +9,8 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.server.backup.state.BackupOwner;
-import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
@@ -127,7 +128,10 @@ final class ModelCluster {
         void start() {
             TimelineFile history = new TimelineFile(data);
             history.open(clusterId, token, List.of(url(site, number)), position());
-            BackupConfig config = new BackupConfig(Optional.of(volume().folder), BackupModel.INTERVAL, retention);
+            MemberConfig config = MemberConfig.DEFAULTS
+                    .with(Flags.BACKUP_DIR, Optional.of(volume().folder))
+                    .with(Flags.BACKUP_INTERVAL, BackupModel.INTERVAL)
+                    .with(Flags.BACKUP_RETENTION, retention);
             TimelineExchange exchange =
                     new TimelineExchange(history, this, this, Runnable::run, world.random::nextLong);
             schedule = new BackupSchedule(

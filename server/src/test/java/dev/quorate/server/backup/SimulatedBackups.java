@@ -14,7 +14,7 @@ import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.backup.store.BackupBucket;
 import dev.quorate.server.backup.store.BackupStore;
-import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.simulation.RowFiles;
 import dev.quorate.server.timeline.Lineage;
@@ -66,7 +66,7 @@ public final class SimulatedBackups implements Clock {
         TimelineExchange exchange = new TimelineExchange(file, view, view, Runnable::run, random::nextLong);
         long electionNanos = TimeUnit.MILLISECONDS.toNanos(member.settings().electionMillis());
         BackupSchedule schedule = new BackupSchedule(
-                new BackupHost(BackupConfig.DEFAULTS, view, exchange, this, Metrics.NONE, Runnable::run, electionNanos),
+                new BackupHost(MemberConfig.DEFAULTS, view, exchange, this, Metrics.NONE, Runnable::run, electionNanos),
                 open(),
                 Timelines.logAt(() ->
                         new LogMark(member.applied().index(), member.applied().revision(), wallMillis())));

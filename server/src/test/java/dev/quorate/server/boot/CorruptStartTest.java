@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.storage.ChecksumException;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,8 +25,7 @@ class CorruptStartTest {
         "store-h2/quorate.mv.db, its block has the checksum"
     })
     void failsWithAChecksumFailure(String name, String reason, @TempDir Path data) throws IOException {
-        MemberConfig config = MemberConfig.DEFAULTS.withStorage(
-                storage -> storage.withEngine("h2").withDataDir(data));
+        MemberConfig config = MemberConfig.DEFAULTS.with(Flags.STORAGE, "h2").with(Flags.DATA_DIR, data);
         try (RunningMember member = RunningMember.start(config)) {
             member.services()
                     .kv()

@@ -8,6 +8,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.files.DurableFiles;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,8 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 class LostLogTest {
     /** Starts the member, and returns the revision of a write. */
     private static long put(Path data, Path wal) {
-        MemberConfig config = MemberConfig.DEFAULTS.withStorage(
-                storage -> storage.withEngine("h2").withDataDir(data).withWalDir(Optional.of(wal)));
+        MemberConfig config = MemberConfig.DEFAULTS
+                .with(Flags.STORAGE, "h2")
+                .with(Flags.DATA_DIR, data)
+                .with(Flags.WAL_DIR, Optional.of(wal));
         try (RunningMember member = RunningMember.start(config)) {
             return member.services()
                     .kv()

@@ -15,6 +15,7 @@ import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.raft.spi.PeerTransport;
 import dev.quorate.raft.spi.PeerTransportProvider;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import java.io.IOException;
 import java.net.URL;
@@ -116,9 +117,10 @@ class RunningMemberStartTest {
         try (URLClassLoader loader = new URLClassLoader(classes, getClass().getClassLoader())) {
             thread.setContextClassLoader(loader);
             MemberConfig config = MemberConfig.DEFAULTS
-                    .withStorage(storage -> storage.withEngine("h2").withDataDir(directory.resolve("data")))
-                    .withPeers(peers -> peers.withListenUrls(List.of("http://localhost:2380"))
-                            .withTransport("test"));
+                    .with(Flags.STORAGE, "h2")
+                    .with(Flags.DATA_DIR, directory.resolve("data"))
+                    .with(Flags.LISTEN_PEER_URLS, List.of("http://localhost:2380"))
+                    .with(Flags.PEER_TRANSPORT, "test");
             portInUse = true;
             assertThatThrownBy(() -> RunningMember.start(config))
                     .isInstanceOf(BootException.class)

@@ -13,7 +13,6 @@ import dev.quorate.raft.spi.FakeDatabase;
 import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.raft.spi.SharedLogException.Kind;
 import dev.quorate.server.boot.BootException;
-import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.text.TextSettings;
 import dev.quorate.server.space.SpaceFeature;
 import java.io.IOException;
@@ -353,8 +352,8 @@ class DatabaseStartupTest {
     @Test
     void dropsNoDatabaseSettingSilently() {
         Map<String, String> values = Map.of("database-schema", "a");
-        assertThatThrownBy(() -> TextSettings.of(values).applyTo(MemberConfig.DEFAULTS))
-                .hasMessageContaining("cannot hold");
+        assertThatThrownBy(instance().configure(TextSettings.of(values)::applyTo)::start)
+                .hasMessageContaining("both as an object");
         assertThatThrownBy(instance().settings(values).settings(Map.of())::start)
                 .hasMessageContaining("both as an object");
     }

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +31,8 @@ class EmbeddedSettingsTest {
 
     private static EmbeddedMember.Builder timed(long heartbeat, long election) {
         return EmbeddedMember.inMemory()
-                .configure(config -> config.withConsensus(
-                        raft -> raft.withHeartbeatMillis(heartbeat).withElectionMillis(election)));
+                .configure(config ->
+                        config.with(Flags.HEARTBEAT_INTERVAL, heartbeat).with(Flags.ELECTION_TIMEOUT, election));
     }
 
     @Test
@@ -42,8 +44,8 @@ class EmbeddedSettingsTest {
                 "--election-timeout[499ms] should be at least as 5 times as --heartbeat-interval[100ms]");
         assertRefused(
                 EmbeddedMember.on(folder)
-                        .configure(config -> config.withMaintenance(all -> all.withBackup(
-                                backup -> backup.withFolder(Optional.of(folder)).withRetention(0)))),
+                        .configure(config -> config.with(Flags.BACKUP_DIR, Optional.of(folder))
+                                .with(Flags.BACKUP_RETENTION, 0)),
                 "--backup-retention must be >0");
         assertThat(folder).isEmptyDirectory();
     }
@@ -67,6 +69,18 @@ class EmbeddedSettingsTest {
             assertThatThrownBy(member.kv().put(PutRequest.of(Bytes.utf8("key"), Bytes.utf8("value")))::join)
                     .hasMessageContaining("request is too large");
         }
+    }
+
+    @Test
+    void keepsTheDatabaseIfTheConfigurationIsReplaced() {
+        MemberConfig config = with("database-url", "postgres://db/app")
+                .configure(
+                        _ -> MemberConfig.DEFAULTS.with(Flags.STORAGE, "memory").with(Flags.DATABASE_SCHEMA, "own"))
+                .completeSettings()
+                .config();
+
+        assertThat(config.get(Flags.DATABASE_URL)).isEqualTo("postgres://db/app");
+        assertThat(config.get(Flags.DATABASE_SCHEMA)).isEqualTo("own");
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.datadir.StoreFolders;
@@ -110,7 +111,7 @@ class EngineSwapTest {
     @Test
     void doesNotConvertToTheEngineOfAConfiguration() {
         EmbeddedMember.Builder builder =
-                toOther().storage("h2").configure(config -> config.withStorage(storage -> storage.withEngine("other")));
+                toOther().storage("h2").configure(config -> config.with(Flags.STORAGE, "other"));
         assertKeepsOldStore(builder::start, "holds a store of h2, not of other");
     }
 

@@ -6,7 +6,7 @@ import static dev.quorate.server.simulation.AutopilotSimulation.ELECTION_MILLIS;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.raft.simulation.SimulatedDisk;
-import dev.quorate.server.config.ClusterConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import dev.quorate.server.simulation.InstanceDirectory.Data;
@@ -129,7 +129,7 @@ final class AutopilotGrowth {
         world.kill(pod);
         if (pod.directory.data == null) {
             long id = world.embedded
-                    ? MemberIds.ofMember(List.of(pod.url), ClusterConfig.DEFAULTS.token())
+                    ? MemberIds.ofMember(List.of(pod.url), Flags.INITIAL_CLUSTER_TOKEN.defaultValue())
                     : GrowthRules.MEMBER_ID;
             pod.directory.data = world.newData(id, MemberIds.ofCluster(List.of(id)));
         }

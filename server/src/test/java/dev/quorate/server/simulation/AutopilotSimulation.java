@@ -18,7 +18,7 @@ import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;
 import dev.quorate.server.autopilot.AutopilotException;
 import dev.quorate.server.autopilot.state.Instance;
-import dev.quorate.server.config.AutopilotConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.RecoverRequests.Request;
@@ -187,22 +187,22 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
 
     MemberConfig configOf(Pod pod) {
         MemberConfig plain = MemberConfig.DEFAULTS
-                .withConsensus(consensus ->
-                        consensus.withHeartbeatMillis(ELECTION_MILLIS / 10).withElectionMillis(ELECTION_MILLIS))
-                .withService(service -> service.withQuotaBytes(-1));
+                .with(Flags.HEARTBEAT_INTERVAL, ELECTION_MILLIS / 10)
+                .with(Flags.ELECTION_TIMEOUT, ELECTION_MILLIS)
+                .with(Flags.QUOTA_BACKEND_BYTES, -1);
         if (pod.plain && embedded) { // with a name and a peer URL of its own
-            return plain.withName(pod.name).withPeers(peers -> peers.withAdvertiseUrls(List.of(pod.url)));
+            return plain.with(Flags.NAME, pod.name).with(Flags.INITIAL_ADVERTISE_PEER_URLS, List.of(pod.url));
         } else if (pod.plain) {
             return plain;
         }
-        AutopilotConfig autopilot =
-                AutopilotConfig.DEFAULTS.withEnabled(true).withRemoveAfter(Duration.ofMillis(REMOVE_AFTER_MILLIS));
-        return plain.withName(pod.name)
-                .withCluster(cluster -> cluster.withInitialMembers(Optional.of(pod.seeds))
-                        .withToken(pod.token)
-                        .withForceNew(pod.force)
-                        .withAutopilot(autopilot))
-                .withPeers(peers -> peers.withAdvertiseUrls(List.of(pod.url)).withListenUrls(List.of(pod.url)));
+        return plain.with(Flags.NAME, pod.name)
+                .with(Flags.INITIAL_CLUSTER, Optional.of(pod.seeds))
+                .with(Flags.INITIAL_CLUSTER_TOKEN, pod.token)
+                .with(Flags.FORCE_NEW_CLUSTER, pod.force)
+                .with(Flags.AUTOPILOT, true)
+                .with(Flags.AUTOPILOT_REMOVE_AFTER, Duration.ofMillis(REMOVE_AFTER_MILLIS))
+                .with(Flags.INITIAL_ADVERTISE_PEER_URLS, List.of(pod.url))
+                .with(Flags.LISTEN_PEER_URLS, List.of(pod.url));
     }
 
     Data newData(long memberId, long clusterId) {

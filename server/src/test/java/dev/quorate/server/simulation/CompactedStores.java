@@ -13,7 +13,9 @@ import dev.quorate.api.seed.Tally;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.raft.simulation.Violation;
-import dev.quorate.server.config.CorruptionConfig;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -48,7 +50,10 @@ final class CompactedStores implements AutoCloseable {
         world = new ServerSimulation(
                 random.nextLong(),
                 random.nextInt(3) == 0 ? 5 : 3,
-                CorruptionConfig.DEFAULTS.withInterval(CHECK_INTERVAL).withCompactionInterval(CHECK_INTERVAL));
+                MemberConfig.DEFAULTS
+                        .with(Flags.CORRUPT_CHECK_TIME, CHECK_INTERVAL)
+                        .with(FeatureGate.COMPACT_HASH_CHECK, true)
+                        .with(Flags.COMPACT_HASH_CHECK_TIME, CHECK_INTERVAL));
         operator = new ManualOperator(world, this::checkAlarms);
     }
 

@@ -17,7 +17,9 @@ import dev.quorate.raft.simulation.Violation;
 import dev.quorate.schema.Buckets;
 import dev.quorate.schema.HashRecord;
 import dev.quorate.server.backup.SimulatedBackups;
-import dev.quorate.server.config.CorruptionConfig;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.digest.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,17 +57,21 @@ final class CorruptMembers implements AutoCloseable {
 
     /** Only with {@code WRITES} does a write depend on the wrong value. */
     private enum Detector {
-        WRITES(Rule.FOUND_BY_WRITES, CorruptionConfig.DEFAULTS),
-        PERIODIC(Rule.FOUND_PERIODICALLY, CorruptionConfig.DEFAULTS.withInterval(CHECK_INTERVAL)),
-        COMPACTION(Rule.FOUND_AFTER_COMPACTION, CorruptionConfig.DEFAULTS.withCompactionInterval(CHECK_INTERVAL)),
-        DOCTOR(Rule.FOUND_BY_DOCTOR, CorruptionConfig.DEFAULTS);
+        WRITES(Rule.FOUND_BY_WRITES, MemberConfig.DEFAULTS),
+        PERIODIC(Rule.FOUND_PERIODICALLY, MemberConfig.DEFAULTS.with(Flags.CORRUPT_CHECK_TIME, CHECK_INTERVAL)),
+        COMPACTION(
+                Rule.FOUND_AFTER_COMPACTION,
+                MemberConfig.DEFAULTS
+                        .with(FeatureGate.COMPACT_HASH_CHECK, true)
+                        .with(Flags.COMPACT_HASH_CHECK_TIME, CHECK_INTERVAL)),
+        DOCTOR(Rule.FOUND_BY_DOCTOR, MemberConfig.DEFAULTS);
 
         final Rule found;
 
         @SuppressWarnings("ImmutableEnumChecker") // a record of immutable values
-        final CorruptionConfig checks;
+        final MemberConfig checks;
 
-        Detector(Rule found, CorruptionConfig checks) {
+        Detector(Rule found, MemberConfig checks) {
             this.found = found;
             this.checks = checks;
         }
@@ -154,7 +160,7 @@ final class CorruptMembers implements AutoCloseable {
             copyTo(world.anyOther(awaitLeader()).host());
             provoke();
             provoke(); // this compaction covers all rows that the first check has seen
-            checkedSnapshots = detector.checks.equals(CorruptionConfig.DEFAULTS) ? 0 : snapshots();
+            checkedSnapshots = detector.checks.equals(MemberConfig.DEFAULTS) ? 0 : snapshots();
             moveLeader(any());
         }
         backingUp = world.dice(4) == 0;

@@ -4,9 +4,8 @@ package dev.quorate.server.simulation;
 import dev.quorate.api.model.Member;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.server.autopilot.state.Instance;
-import dev.quorate.server.config.ClusterConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.PeerConfig;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import dev.quorate.server.simulation.InstanceDirectory.Data;
 import dev.quorate.server.timeline.Lineage;
@@ -19,8 +18,8 @@ import java.util.Set;
 
 /** Rules 13 to 15 of the autopilot (ADR 0041), for a plain store that becomes a cluster. No map here is iterated. */
 final class GrowthRules {
-    static final long MEMBER_ID =
-            MemberIds.ofMember(PeerConfig.DEFAULTS.advertiseUrls(), ClusterConfig.DEFAULTS.token());
+    static final long MEMBER_ID = MemberIds.ofMember(
+            Flags.INITIAL_ADVERTISE_PEER_URLS.defaultValue(), Flags.INITIAL_CLUSTER_TOKEN.defaultValue());
     static final long CLUSTER_ID = MemberIds.ofCluster(List.of(MEMBER_ID));
     static final String WAITS = "a plain store waits until all other seeds have answered empty";
     static final String NO_OTHER_DATA = "no plain store grows beside other data";
@@ -40,7 +39,11 @@ final class GrowthRules {
     ClusterHistory select(InstanceDirectory directory) {
         Data data = Objects.requireNonNull(directory.data);
         Member self = new Member(
-                data.memberId(), MemberConfig.DEFAULTS.name(), PeerConfig.DEFAULTS.advertiseUrls(), List.of(), false);
+                data.memberId(),
+                MemberConfig.DEFAULTS.name(),
+                Flags.INITIAL_ADVERTISE_PEER_URLS.defaultValue(),
+                List.of(),
+                false);
         ClusterHistory history =
                 histories.computeIfAbsent(directory, none -> new ClusterHistory(0, data.clusterId(), List.of(self)));
         rules.assignIds(directory, history);

@@ -36,6 +36,7 @@ import dev.quorate.server.backup.ProgressLog;
 import dev.quorate.server.backup.RestoreContext;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.backup.state.TimelineSelection;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.datadir.RecoverRequests.Request;
@@ -628,7 +629,7 @@ final class InstanceProcess extends SimulatedProcess {
             survive();
             change.run();
             hasWritten = true;
-            directory.hadFlag &= config.cluster().forceNew(); // also if the start ends with this write
+            directory.hadFlag &= config.get(Flags.FORCE_NEW_CLUSTER); // also if the start ends with this write
             world.stored(InstanceProcess.this);
             survive();
         }

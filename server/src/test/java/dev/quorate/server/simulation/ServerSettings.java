@@ -2,14 +2,18 @@
 package dev.quorate.server.simulation;
 
 import dev.quorate.raft.node.LogLimits;
-import dev.quorate.server.config.CompactionConfig;
-import dev.quorate.server.config.CorruptionConfig;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.MemberSettings;
 import java.time.Duration;
 import java.util.List;
 
-/** Settings of the members of a simulated cluster. */
+/**
+ * Settings of the members of a simulated cluster.
+ *
+ * @param checks a configuration with the settings of the corruption checks
+ */
 record ServerSettings(
         long snapshotCount,
         long catchUpEntries,
@@ -17,7 +21,7 @@ record ServerSettings(
         boolean strict,
         boolean checkpoint,
         int compactionRows,
-        CorruptionConfig checks) {
+        MemberConfig checks) {
     static final long CLUSTER_ID = 0xC;
     static final long HEARTBEAT_MILLIS = 50;
     static final long ELECTION_MILLIS = 500;
@@ -29,21 +33,19 @@ record ServerSettings(
     }
 
     MemberSettings of(long memberId, long quotaBytes) {
-        MemberConfig config = MemberConfig.DEFAULTS
-                .withName("m" + memberId)
-                .withCluster(cluster -> cluster.withStrictReconfigCheck(strict).withLearnersMax(LEARNERS_MAX))
-                .withClients(clients -> clients.withAdvertiseUrls(List.of(clientUrl(memberId))))
-                .withConsensus(consensus -> consensus
-                        .withHeartbeatMillis(HEARTBEAT_MILLIS)
-                        .withElectionMillis(ELECTION_MILLIS)
-                        .withPreVote(preVote))
-                .withMaintenance(maintenance -> maintenance.withCorruption(none -> checks))
-                .withService(service -> service.withQuotaBytes(quotaBytes)
-                        .withRequestBytesMax(1 << 20)
-                        .withWatchProgressInterval(Duration.ofSeconds(2))
-                        .withLeases(leases -> leases.withCheckpoint(checkpoint))
-                        .withCompaction(new CompactionConfig(
-                                CompactionConfig.Mode.PERIODIC, 0, compactionRows, Duration.ofMillis(5))));
+        MemberConfig config = checks.with(Flags.NAME, "m" + memberId)
+                .with(Flags.STRICT_RECONFIG_CHECK, strict)
+                .with(Flags.MAX_LEARNERS, LEARNERS_MAX)
+                .with(Flags.ADVERTISE_CLIENT_URLS, List.of(clientUrl(memberId)))
+                .with(Flags.HEARTBEAT_INTERVAL, HEARTBEAT_MILLIS)
+                .with(Flags.ELECTION_TIMEOUT, ELECTION_MILLIS)
+                .with(Flags.PRE_VOTE, preVote)
+                .with(Flags.QUOTA_BACKEND_BYTES, quotaBytes)
+                .with(Flags.MAX_REQUEST_BYTES, 1 << 20)
+                .with(Flags.WATCH_PROGRESS_NOTIFY_INTERVAL, Duration.ofSeconds(2))
+                .with(FeatureGate.LEASE_CHECKPOINT, checkpoint)
+                .with(Flags.COMPACTION_BATCH_LIMIT, compactionRows)
+                .with(Flags.COMPACTION_SLEEP_INTERVAL, Duration.ofMillis(5));
         return new MemberSettings(CLUSTER_ID, memberId, config);
     }
 

@@ -14,7 +14,7 @@ import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.schema.MemberRecords;
-import dev.quorate.server.config.CorruptionConfig;
+import dev.quorate.server.config.MemberConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -103,14 +103,14 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
      * Creates a cluster with this number of members and without faults; with 0, a random cluster with random faults.
      */
     ServerSimulation(long seed, int count) {
-        this(seed, count, CorruptionConfig.DEFAULTS);
+        this(seed, count, MemberConfig.DEFAULTS);
     }
 
-    ServerSimulation(long seed, int count, CorruptionConfig checks) {
+    ServerSimulation(long seed, int count, MemberConfig checks) {
         this(seed, count, false, false, checks);
     }
 
-    private ServerSimulation(long seed, int count, boolean recipes, boolean plans, CorruptionConfig checks) {
+    private ServerSimulation(long seed, int count, boolean recipes, boolean plans, MemberConfig checks) {
         random = new Random(seed);
         try {
             folder = Files.createTempDirectory("quorate-simulation");
@@ -144,13 +144,13 @@ final class ServerSimulation implements ServerWorld, HungDisks.Cluster, AutoClos
 
     /** Creates a random cluster with random faults, and applications that use the recipes of the library. */
     static ServerSimulation withRecipes(long seed) {
-        return new ServerSimulation(seed, 0, true, false, CorruptionConfig.DEFAULTS);
+        return new ServerSimulation(seed, 0, true, false, MemberConfig.DEFAULTS);
     }
 
     /** Creates a cluster without faults, whose operator makes {@link PlannedChanges}. */
     static ServerSimulation withPlannedChanges(long seed) {
         ServerSimulation simulation =
-                new ServerSimulation(seed, seed % 3 == 0 ? 5 : 3, false, true, CorruptionConfig.DEFAULTS);
+                new ServerSimulation(seed, seed % 3 == 0 ? 5 : 3, false, true, MemberConfig.DEFAULTS);
         simulation.network.delayLinks();
         return simulation;
     }

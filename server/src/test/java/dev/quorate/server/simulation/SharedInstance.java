@@ -12,9 +12,7 @@ import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
-import dev.quorate.api.security.CertificateRules;
 import dev.quorate.api.security.PasswordHasher;
-import dev.quorate.api.security.TlsSettings;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.storage.memory.MapStorageEngine;
@@ -30,8 +28,8 @@ import dev.quorate.schema.CommandStage;
 import dev.quorate.schema.Commands;
 import dev.quorate.schema.RevisionKeys;
 import dev.quorate.server.app.Member;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.TlsConfig;
 import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.runtime.Credentials;
@@ -63,8 +61,6 @@ final class SharedInstance {
             ProblemCode.DATABASE_DIFFERS);
     private static final Map<ProblemCode, String> TEXTS =
             Stream.of(ProblemCode.values()).collect(Collectors.toMap(code -> code, ProblemCode::text));
-    private static final TlsConfig CERTIFICATE_USERS = new TlsConfig(
-            TlsSettings.NONE.withRules(new CertificateRules(true, List.of(), List.of(), false)), false, 1);
 
     final long id;
     final SharedConnection connection;
@@ -122,10 +118,10 @@ final class SharedInstance {
                 new MemoryBudget(smallHeap ? heapBytes : 1L << 30),
                 new ProblemList(clock, Metrics.NONE));
         MemberConfig config = MemberConfig.DEFAULTS
-                .withName("i" + id)
-                .withClients(clients -> clients.withTls(CERTIFICATE_USERS))
-                .withService(service -> service.withQuotaBytes(quotaBytes))
-                .withService(service -> service.withAuth(auth -> auth.withSimpleTokenTtl(world.tokenTtl)));
+                .with(Flags.NAME, "i" + id)
+                .with(Flags.CLIENT_TLS.clientCertAuth, true)
+                .with(Flags.QUOTA_BACKEND_BYTES, quotaBytes)
+                .with(Flags.AUTH_TOKEN_TTL, world.tokenTtlSeconds);
         SharedMember shared = SharedMember.assemble(
                 new MemberSettings(SharedDatabase.STORE_ID, id, config, smallHeap, LogKind.DATABASE),
                 new SharedMember.Ports(

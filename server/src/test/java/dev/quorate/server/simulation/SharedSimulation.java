@@ -8,9 +8,8 @@ import dev.quorate.api.seed.Tally;
 import dev.quorate.raft.simulation.Chance;
 import dev.quorate.raft.simulation.Rules;
 import dev.quorate.raft.simulation.Violation;
-import dev.quorate.server.config.AuthConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.shared.log.LogOptions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -51,7 +50,7 @@ final class SharedSimulation implements Rules, Chance {
     /** Whether new instances issue JWTs. */
     boolean signsTokens;
     /** The TTL of simple tokens on new instances. */
-    Duration tokenTtl = AuthConfig.DEFAULTS.simpleTokenTtl();
+    int tokenTtlSeconds = Flags.AUTH_TOKEN_TTL.defaultValue();
     /** False while the conditions of the promise are not met, so that revisions may repeat. */
     boolean promised = true;
 

@@ -7,7 +7,6 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.raft.spi.FakeDatabase.Tables;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +27,8 @@ final class SharedTokens extends SharedScript {
     }
 
     void expire() {
-        Duration usual = world.tokenTtl;
-        world.tokenTtl = Duration.ofSeconds(TTL_SECONDS);
+        int usual = world.tokenTtlSeconds;
+        world.tokenTtlSeconds = TTL_SECONDS;
         world.pauseMillis = 0; // or snapshots would soon replace the logins
         logins.enable(false);
         for (int round = 0; round < 4; round++) {
@@ -43,7 +42,7 @@ final class SharedTokens extends SharedScript {
             logins.requireAccess(logins.logIn("root"), true, "a login works on all instances");
         }
         logins.disable();
-        world.tokenTtl = usual;
+        world.tokenTtlSeconds = usual;
         replaceAll();
     }
 

@@ -179,8 +179,7 @@ final class SpaceMember {
 
         Run() {
             Map<String, String> flags = Map.of("autopilot", "true", "quota-backend-bytes", String.valueOf(quota));
-            MemberConfig config =
-                    TextSettings.of(flags).resultFor(MemberConfig.DEFAULTS).config();
+            MemberConfig config = TextSettings.of(flags).applyTo(MemberConfig.DEFAULTS);
             Pools pools = new Pools(timer, timer, timer, timer, timer);
             Environment environment = new Environment(
                     cluster,

@@ -10,7 +10,8 @@ import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.problem.ProblemCode;
-import dev.quorate.server.config.CorruptionConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.transfer.OutgoingSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +30,7 @@ class WithheldSnapshotsTest {
     private static final int LOG_ENTRIES = 400; // more than a leader keeps for a follower
 
     private final ServerSimulation world =
-            new ServerSimulation(1, 3, CorruptionConfig.DEFAULTS.withInterval(Duration.ofSeconds(10)));
+            new ServerSimulation(1, 3, MemberConfig.DEFAULTS.with(Flags.CORRUPT_CHECK_TIME, Duration.ofSeconds(10)));
     private final ManualOperator operator =
             new ManualOperator(world, () -> world.others(null).forEach(one -> one.crashIn(0)));
     private final ServerProcess leader = settledLeader();

@@ -20,6 +20,7 @@ import dev.quorate.files.DurableFiles;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
@@ -86,7 +87,7 @@ class LostDirectoryTest {
                 .name(name)
                 .initialCluster(members)
                 .peerTransport(transport)
-                .configure(config -> config.withClients(clients -> clients.withListenUrls(clientUrls)))
+                .configure(config -> config.with(Flags.LISTEN_CLIENT_URLS, clientUrls))
                 .memoryBytes(64 << 20)
                 .settings(Map.of(
                         "initial-cluster-state", state,

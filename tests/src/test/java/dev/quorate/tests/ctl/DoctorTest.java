@@ -267,8 +267,7 @@ class DoctorTest extends EmbeddedNodes {
     @Test
     void findsAFullDiskUnderTheAutopilot() {
         Node m1 = new Node("autopilot=true", "storage=bbolt", "data-dir=" + work.resolve("m1"));
-        MemberConfig config =
-                TextSettings.of(m1.settings).resultFor(MemberConfig.DEFAULTS).config();
+        MemberConfig config = TextSettings.of(m1.settings).applyTo(MemberConfig.DEFAULTS);
         AtomicLong free = new AtomicLong(1 << 30);
         Adapters adapters = Adapters.INSTALLED.with(Volume.class, new Volume(16 << 20, free::get));
         try (RunningMember member =

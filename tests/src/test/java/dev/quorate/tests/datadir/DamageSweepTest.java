@@ -11,6 +11,7 @@ import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.tests.datadir.StoppedStates.State;
 import dev.quorate.tests.harness.Extent;
@@ -102,8 +103,7 @@ class DamageSweepTest {
         for (String file : state.files().entries().keySet()) {
             boolean inFocus = state.focus().test(file);
             // IntactDataIT covers the autopilot's own response to a corrupt WAL or store.
-            boolean elsewhere =
-                    Extent.EXHAUSTIVE && !state.config().cluster().autopilot().enabled();
+            boolean elsewhere = Extent.EXHAUSTIVE && !state.config().get(Flags.AUTOPILOT);
             if (Files.isRegularFile(data.resolve(file)) && (inFocus || elsewhere)) {
                 byte[] content = Files.readAllBytes(data.resolve(file));
                 damages.addAll(FileDamages.anywhere(file, content, inFocus ? 8 : 1, random));
@@ -127,7 +127,7 @@ class DamageSweepTest {
         state.files().write(data);
         byte[] original = Files.readAllBytes(data.resolve(damage.file()));
         damage.apply(data);
-        if (isUndetectable(damage, data, state.config().storage().engine())) {
+        if (isUndetectable(damage, data, state.config().get(Flags.STORAGE))) {
             return null;
         }
         try {

@@ -10,6 +10,7 @@ import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.SnapshotMark;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.offline.StoppedMember;
@@ -33,8 +34,7 @@ class EarlierStoreTest {
 
     /** Creates a member whose log has a snapshot of all entries, so that only the store has them. */
     private MemberConfig create(String engine) {
-        MemberConfig config = MemberConfig.DEFAULTS.withStorage(
-                storage -> storage.withEngine(engine).withDataDir(data));
+        MemberConfig config = MemberConfig.DEFAULTS.with(Flags.STORAGE, engine).with(Flags.DATA_DIR, data);
         StoppedStates.start(config).close();
         WalContent log = Wal.read(data.resolve("member/wal")).orElseThrow();
         try (Wal wal = StoppedStates.openLog(data.resolve("member"))) {

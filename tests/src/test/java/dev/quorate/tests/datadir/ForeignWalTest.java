@@ -15,6 +15,7 @@ import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.MemberRows;
 import dev.quorate.server.datadir.StorageEngines;
@@ -177,7 +178,7 @@ class ForeignWalTest {
         return EmbeddedMember.on(data)
                 .storage(DataDir.storedEngine(data).orElseThrow())
                 .listenPeerUrls(List.of(ServerCommand.url(Ports.next())))
-                .configure(config -> config.withCluster(cluster -> cluster.withForceNew(true)));
+                .configure(config -> config.with(Flags.FORCE_NEW_CLUSTER, true));
     }
 
     private Path create(String name, String engine, int keys) {

@@ -8,6 +8,7 @@ import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.testing.ObservedFiles;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
@@ -31,7 +32,7 @@ public final class Members {
     public static EmbeddedMember start(Path data, @Nullable Path wal, String engine) {
         return EmbeddedMember.on(data)
                 .storage(engine)
-                .configure(config -> config.withStorage(storage -> storage.withWalDir(Optional.ofNullable(wal))))
+                .configure(config -> config.with(Flags.WAL_DIR, Optional.ofNullable(wal)))
                 .start();
     }
 

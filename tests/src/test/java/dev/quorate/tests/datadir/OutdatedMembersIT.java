@@ -7,6 +7,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.StoreConversion;
 import dev.quorate.tests.harness.Ports;
@@ -63,7 +64,7 @@ class OutdatedMembersIT {
     @CsvSource({"former-member,false", "former-member,true", "log,true", "snapshot,true"})
     void servesAloneWithoutFormerMembers(String fixture, boolean forceNew) throws IOException, InterruptedException {
         try (EmbeddedMember member = on(unpack(fixture), "bbolt")
-                .configure(config -> config.withCluster(cluster -> cluster.withForceNew(forceNew)))
+                .configure(config -> config.with(Flags.FORCE_NEW_CLUSTER, forceNew))
                 .launch()) {
             if (!forceNew) {
                 assertThat(members(member)).hasSize(1);

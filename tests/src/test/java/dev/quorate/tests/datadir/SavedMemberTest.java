@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.offline.BackupFetch.Step;
 import dev.quorate.server.offline.MemberSnapshot;
@@ -48,8 +49,10 @@ class SavedMemberTest {
     @ValueSource(strings = {"bbolt", "h2", "rocksdb", "rocksdb2"})
     void savesEachStateOfAStoppedMember(String store) throws IOException {
         Path restored = work.resolve("restored");
-        MemberConfig config = MemberConfig.DEFAULTS.withStorage(
-                storage -> storage.withEngine("bbolt").withDataDir(restored).withUnsafeNoSync(true));
+        MemberConfig config = MemberConfig.DEFAULTS
+                .with(Flags.STORAGE, "bbolt")
+                .with(Flags.DATA_DIR, restored)
+                .with(Flags.UNSAFE_NO_FSYNC, true);
         for (StoppedStates.State state : new StoppedStates(data(), store, random).create()) {
             state.files().write(data());
             String flags = "";

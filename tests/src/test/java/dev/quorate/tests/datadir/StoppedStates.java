@@ -23,6 +23,7 @@ import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.ConvertedStore;
@@ -72,8 +73,10 @@ final class StoppedStates {
         this.storeName = storeName;
         this.engine = StoreFolders.engineOf(storeName);
         this.random = random;
-        config = MemberConfig.DEFAULTS.withStorage(
-                storage -> storage.withEngine(engine).withDataDir(data).withUnsafeNoSync(true));
+        config = MemberConfig.DEFAULTS
+                .with(Flags.STORAGE, engine)
+                .with(Flags.DATA_DIR, data)
+                .with(Flags.UNSAFE_NO_FSYNC, true);
     }
 
     static RunningMember start(MemberConfig config) {
@@ -132,8 +135,7 @@ final class StoppedStates {
         states.add(new State("interrupted commands", interrupted, config, content, StoppedStates::isLeftover));
 
         latest.write(data);
-        MemberConfig piloted = config.withCluster(
-                cluster -> cluster.withAutopilot(cluster.autopilot().withEnabled(true)));
+        MemberConfig piloted = config.with(Flags.AUTOPILOT, true);
         content = run(piloted, 0);
         states.add(new State("autopilot", FileTree.read(data), piloted, content, file -> file.endsWith("/autopilot")));
         return states;
@@ -141,7 +143,7 @@ final class StoppedStates {
 
     /** Writes a full WAL file, Raft snapshots, a saved key index and the history of the backups. */
     private void writeOlderFiles() throws IOException {
-        try (RunningMember running = start(config.withConsensus(raft -> raft.withSnapshotCount(5)))) {
+        try (RunningMember running = start(config.with(Flags.SNAPSHOT_COUNT, 5))) {
             Services services = running.services();
             services.leases().grant(new LeaseGrantRequest(3600, LEASE)).join();
             services.auth().roleAdd("role").join();

@@ -20,6 +20,7 @@ import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandHeader;
 import dev.quorate.schema.Commands;
 import dev.quorate.schema.MemberRecords;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.StoreConversion;
@@ -108,7 +109,11 @@ class UncommittedTailTest {
     private TimelineFile timeline() {
         TimelineFile file = new TimelineFile(data().resolve("member"));
         MemberConfig config = MemberConfig.DEFAULTS;
-        file.open(log.clusterId(), config.cluster().token(), config.peers().advertiseUrls(), Position.START);
+        file.open(
+                log.clusterId(),
+                config.get(Flags.INITIAL_CLUSTER_TOKEN),
+                config.get(Flags.INITIAL_ADVERTISE_PEER_URLS),
+                Position.START);
         return file;
     }
 
@@ -247,7 +252,7 @@ class UncommittedTailTest {
     private void assertForcedStartHas(String engine, String... expected) {
         for (boolean force : List.of(true, false)) {
             try (EmbeddedMember member = member(engine)
-                    .configure(config -> config.withCluster(cluster -> cluster.withForceNew(force)))
+                    .configure(config -> config.with(Flags.FORCE_NEW_CLUSTER, force))
                     .start()) {
                 assertThat(keys(member, false)).containsExactly(expected);
                 assertThat(member.cluster().memberList(true).join().members())

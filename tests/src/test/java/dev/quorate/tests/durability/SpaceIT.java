@@ -306,8 +306,7 @@ class SpaceIT {
         Map<String, String> flags = new HashMap<>(Map.of("storage", "bbolt", "autopilot", "true", "name", name));
         flags.put("data-dir", data.toString());
         flags.putAll(settings);
-        MemberConfig config =
-                TextSettings.of(flags).resultFor(MemberConfig.DEFAULTS).config();
+        MemberConfig config = TextSettings.of(flags).applyTo(MemberConfig.DEFAULTS);
         // The small reserve of the other members only keeps their log files small.
         Volume volume = new Volume(DISK_BYTES / 4, () -> {
             long free = smallDisk ? DISK_BYTES - sizeOf(data.toFile()) : Integer.MAX_VALUE;

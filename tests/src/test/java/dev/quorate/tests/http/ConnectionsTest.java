@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.raft.spi.contract.KeepAliveTimers;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -38,8 +39,8 @@ class ConnectionsTest {
     static void start() {
         member = EmbeddedMember.inMemory()
                 .listen("http://127.0.0.1:" + CLIENT_PORT)
-                .configure(config -> config.withClients(clients -> clients.withConcurrentStreamsMax(STREAMS_MAX)
-                        .withMetricsUrls(List.of("http://127.0.0.1:" + METRICS_PORT))))
+                .configure(config -> config.with(Flags.MAX_CONCURRENT_STREAMS, STREAMS_MAX)
+                        .with(Flags.LISTEN_METRICS_URLS, List.of("http://127.0.0.1:" + METRICS_PORT)))
                 .start();
     }
 

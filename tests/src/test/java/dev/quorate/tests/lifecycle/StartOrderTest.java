@@ -9,8 +9,8 @@ import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.TlsConfig;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
 import java.net.BindException;
@@ -43,10 +43,11 @@ class StartOrderTest {
     private MemberConfig config(String kind, String url) {
         List<String> urls = List.of(url);
         MemberConfig config = MemberConfig.DEFAULTS
-                .withStorage(storage -> storage.withEngine("h2").withDataDir(work.resolve("data")))
-                .withPeers(peers -> peers.withListenUrls(kind.equals("peer") ? urls : List.of()));
-        return config.withClients(clients -> clients.withListenUrls(kind.equals("client") ? urls : List.of())
-                .withMetricsUrls(kind.equals("metrics") ? urls : List.of()));
+                .with(Flags.STORAGE, "h2")
+                .with(Flags.DATA_DIR, work.resolve("data"))
+                .with(Flags.LISTEN_PEER_URLS, kind.equals("peer") ? urls : List.of());
+        return config.with(Flags.LISTEN_CLIENT_URLS, kind.equals("client") ? urls : List.of())
+                .with(Flags.LISTEN_METRICS_URLS, kind.equals("metrics") ? urls : List.of());
     }
 
     private void assertFailsWithoutData(MemberConfig config, String message) {
@@ -71,24 +72,20 @@ class StartOrderTest {
         try (ServerSocket other = new ServerSocket(0, 1, LOOPBACK)) {
             MemberConfig config = config("client", "https://127.0.0.1:" + other.getLocalPort());
             assertFailsWithoutData(config, "TLS key/cert");
-            TlsConfig auto = new TlsConfig(TlsConfig.NONE.settings(), true, 1);
-            assertFailsWithoutData(config.withClients(clients -> clients.withTls(auto)), ": bind: ");
+            assertFailsWithoutData(config.with(Flags.CLIENT_TLS.autoTls, true), ": bind: ");
         }
     }
 
     @Test
     void writesNothingIfTwoKindsOfPortsShareAnAddress() {
         String url = url(FreePort.next());
-        assertFailsWithoutData(
-                config("client", url).withClients(clients -> clients.withMetricsUrls(List.of(url))), ": bind: ");
+        assertFailsWithoutData(config("client", url).with(Flags.LISTEN_METRICS_URLS, List.of(url)), ": bind: ");
     }
 
     @Test
     void writesNothingIfTheKeyOfTokensIsMissing() {
         String token = "jwt,sign-method=RS256,priv-key=" + work.resolve("missing.key");
-        assertFailsWithoutData(
-                config("none", "").withService(service -> service.withAuth(auth -> auth.withToken(token))),
-                "auth: invalid auth options");
+        assertFailsWithoutData(config("none", "").with(Flags.AUTH_TOKEN, token), "auth: invalid auth options");
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.mvcc.LeaseAttachments;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.schema.Buckets;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.harness.Ports;
@@ -59,8 +60,7 @@ final class MigratedCluster implements AutoCloseable {
                 .storage("bbolt")
                 .name("m" + member)
                 .initialCluster(initialCluster())
-                .configure(config -> config.withConsensus(
-                        raft -> raft.withHeartbeatMillis(30).withElectionMillis(300)))
+                .configure(config -> config.with(Flags.HEARTBEAT_INTERVAL, 30).with(Flags.ELECTION_TIMEOUT, 300))
                 .launch();
         started.add(launched);
         return launched;

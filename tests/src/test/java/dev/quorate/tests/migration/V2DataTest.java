@@ -10,6 +10,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.schema.AuthCommand;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.datadir.FileTree;
 import dev.quorate.tests.datadir.Members;
@@ -88,7 +89,7 @@ class V2DataTest {
 
         try (EmbeddedMember member = EmbeddedMember.on(data())
                 .storage("bbolt")
-                .configure(config -> config.withCluster(cluster -> cluster.withForceNew(true)))
+                .configure(config -> config.with(Flags.FORCE_NEW_CLUSTER, true))
                 .start()) {
             assertThat(member.client().get("/net/subnet")).isPresent();
         }
@@ -111,7 +112,7 @@ class V2DataTest {
         try (EmbeddedMember member = EmbeddedMember.on(data())
                 .storage("bbolt")
                 .discardV2Data()
-                .configure(config -> config.withConsensus(raft -> raft.withSnapshotCount(2)))
+                .configure(config -> config.with(Flags.SNAPSHOT_COUNT, 2))
                 .start()) {
             for (int i = 0; i < 6; i++) {
                 member.kv()

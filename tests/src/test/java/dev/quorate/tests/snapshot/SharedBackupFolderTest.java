@@ -13,7 +13,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.backup.BackupTimelines;
-import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.server.offline.BackupFetch;
 import dev.quorate.server.offline.SnapshotRestore;
@@ -71,8 +71,9 @@ class SharedBackupFolderTest {
     private EmbeddedMember start(String data, String token, Optional<Path> backups) {
         return EmbeddedMember.on(folder.resolve(data))
                 .initialClusterToken(token)
-                .configure(config -> config.withMaintenance(maintenance ->
-                        maintenance.withBackup(any -> new BackupConfig(backups, Duration.ofHours(1), 1))))
+                .configure(config -> config.with(Flags.BACKUP_DIR, backups)
+                        .with(Flags.BACKUP_INTERVAL, Duration.ofHours(1))
+                        .with(Flags.BACKUP_RETENTION, 1))
                 .start();
     }
 

@@ -305,8 +305,7 @@ class SnapshotTransferTest {
     @Test
     void publishesAttributesThatArriveInASnapshot() throws IOException {
         CommittedLog history = history(1);
-        history.add(new Command.ClusterMemberAttrSet(
-                2, "m2", MemberConfig.DEFAULTS.clients().publishedUrls()));
+        history.add(new Command.ClusterMemberAttrSet(2, "m2", MemberConfig.DEFAULTS.publishedUrls()));
         try (StorageEngine sourceEngine = TestMember.open("memory", work);
                 StorageEngine targetEngine = TestMember.open("memory", work);
                 TestMember source = new TestMember(sourceEngine, received(), 1);

@@ -25,7 +25,8 @@ import dev.quorate.raft.spi.StateMachine;
 import dev.quorate.raft.spi.StateSnapshot;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.Member;
-import dev.quorate.server.config.CompactionConfig;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.problem.ProblemList;
@@ -75,11 +76,10 @@ final class TestMember implements AutoCloseable {
                         CLUSTER,
                         id,
                         MemberConfig.DEFAULTS
-                                .withName("m" + id)
-                                .withService(service -> service.withRequestBytesMax(8 << 20)
-                                        .withLeases(leases -> leases.withCheckpoint(true))
-                                        .withCompaction(
-                                                CompactionConfig.DEFAULTS.withBatchPause(Duration.ofNanos(1))))),
+                                .with(Flags.NAME, "m" + id)
+                                .with(Flags.MAX_REQUEST_BYTES, 8 << 20)
+                                .with(FeatureGate.LEASE_CHECKPOINT, true)
+                                .with(Flags.COMPACTION_SLEEP_INTERVAL, Duration.ofNanos(1))),
                 new Environment(
                         new SystemTime(),
                         Metrics.NONE,

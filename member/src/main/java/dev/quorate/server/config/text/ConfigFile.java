@@ -7,6 +7,7 @@ import dev.quorate.server.config.InvalidSettingException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.Reader;
+import dev.quorate.server.config.Setting;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.CharacterCodingException;
@@ -301,7 +302,7 @@ public final class ConfigFile {
      *
      * @param place position of the key, for the message
      */
-    static String textOf(Setting setting, Object value, String place) {
+    static String textOf(Setting<?> setting, Object value, String place) {
         if (setting.type() == Setting.Type.DURATION && setting.isOwn()) {
             return ownDuration(setting, value, place);
         }
@@ -342,7 +343,7 @@ public final class ConfigFile {
     }
 
     /** Parses a duration setting that etcd lacks. Rejects bare nanoseconds below 1 s as a forgotten unit. */
-    private static String ownDuration(Setting setting, Object value, String place) {
+    private static String ownDuration(Setting<?> setting, Object value, String place) {
         boolean nanos = value instanceof BigDecimal number
                 && number.stripTrailingZeros().scale() <= 0
                 && (number.signum() == 0 || number.compareTo(SECOND_NANOS) >= 0);
@@ -356,7 +357,7 @@ public final class ConfigFile {
         }
     }
 
-    private static String mustBe(String expected, Setting setting, Object value, String place) {
+    private static String mustBe(String expected, Setting<?> setting, Object value, String place) {
         return setting.key() + " in the configuration file" + place + " must be " + expected + ", but is "
                 + SecretFlags.hideDatabaseUrls(
                         value instanceof String ? "the string \"" + value + "\"" : value.toString());

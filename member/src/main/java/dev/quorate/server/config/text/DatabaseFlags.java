@@ -5,9 +5,11 @@ import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.raft.spi.LogDatabase;
 import dev.quorate.server.config.ConfigRules;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InvalidSettingException;
-import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.Setting;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,86 +20,47 @@ import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** Declares the database that holds the log in place of Raft. The URL may contain a password. Immutable. */
+/** Applies the settings of the database that holds the log in place of Raft. */
 @API(status = API.Status.INTERNAL)
 public final class DatabaseFlags {
-    public static final String URL = "database-url";
-    public static final DatabaseFlags NONE = new DatabaseFlags(new Declarations());
-
-    private static final String NO_PEERS = "instances have no peers, and meet only in the database";
-    private static final String COMPARED = "instances always compare their writes through the log";
-
-    private final Map<String, String> given = new HashMap<>();
-    private final String url;
-    private final String passwordFile;
-    private final String schema;
-    private final boolean notifies;
-
-    DatabaseFlags(Declarations in) {
-        in.group("Database");
-        url = flag(
-                        in,
-                        URL,
-                        "Keep the log in this PostgreSQL database instead of using Raft: `postgres://USER@HOST/DATABASE` or a JDBC URL. The default engine is then `memory`. Settings for peers, Raft, the WAL, the autopilot and backups are rejected.")
-                .text("");
-        passwordFile = flag(
-                        in,
-                        "database-password-file",
-                        "File with the database password. It is read for each new connection.")
-                .text("");
-        schema = flag(in, "database-schema", "Database schema of the store. Each schema holds a separate store.")
-                .text("quorate");
-        notifies = flag(
-                        in,
-                        "database-notify",
-                        "Wake the other instances with `NOTIFY` after a write. If this is false, they only poll.")
-                .bool(true);
-    }
-
-    /** Reads the values of these flags, by their names. */
-    public static DatabaseFlags of(Map<String, String> values) {
-        return new DatabaseFlags(new Declarations(values));
-    }
-
-    private Setting flag(Declarations in, String name, String description) {
-        Setting setting = in.flag(name, description).own();
-        if (setting.isGiven()) {
-            given.put(name, setting.text(""));
-        }
-        return setting;
-    }
+    private DatabaseFlags() {}
 
     /** Returns whether any of these settings has a value. */
-    public boolean isGiven() {
-        return !given.isEmpty();
+    public static boolean isGiven(MemberConfig config) {
+        return !given(config).isEmpty();
     }
 
-    public DatabaseFlags overriddenBy(DatabaseFlags later) {
-        Map<String, String> both = new HashMap<>(given);
-        both.putAll(later.given);
-        return of(both);
+    /**
+     * Adds the earlier settings of the database that a configuration lacks, so that it cannot select another store by
+     * omission.
+     */
+    public static MemberConfig carryOver(MemberConfig earlier, MemberConfig config) {
+        Map<String, String> texts = given(earlier);
+        texts.putAll(given(config));
+        return config.withTexts(texts);
     }
 
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof DatabaseFlags flags && given.equals(flags.given);
+    private static Map<String, String> given(MemberConfig config) {
+        Map<String, String> texts = new HashMap<>();
+        for (Setting<?> setting : Flags.declared().all()) {
+            if (setting.group().equals(Flags.DATABASE_URL.group()) && config.isSet(setting)) {
+                texts.put(setting.name(), config.text(setting));
+            }
+        }
+        return texts;
     }
 
-    @Override
-    public int hashCode() {
-        return given.keySet().hashCode();
-    }
-
-    /** Adds the {@link LogDatabase} of these settings, if they name one. Does not contact it. */
-    public Adapters addTo(Adapters adapters) {
-        return addTo(adapters, null);
-    }
-
-    /** Like {@link #addTo(Adapters)}, with a URL that may change between connections. */
-    public Adapters addTo(Adapters adapters, @Nullable Supplier<String> currentUrl) {
-        if (!isGiven()) {
+    /**
+     * Adds the {@link LogDatabase} of a configuration, if it names one. Does not contact it.
+     *
+     * @param currentUrl the URL if it may change between connections
+     */
+    public static Adapters addTo(Adapters adapters, MemberConfig config, @Nullable Supplier<String> currentUrl) {
+        if (!isGiven(config)) {
             return adapters;
         }
+        String url = config.get(Flags.DATABASE_URL);
+        String passwordFile = config.get(Flags.DATABASE_PASSWORD_FILE);
         ConfigRules.refuseIf(
                 adapters.passed(LogDatabase.class).isPresent(),
                 "the database is given both as an object and by database-* settings: remove these settings");
@@ -119,60 +82,28 @@ public final class DatabaseFlags {
                     provider.of(
                             currentUrl == null ? url::strip : currentUrl,
                             passwordFile.isEmpty() ? null : passwordFile,
-                            schema,
-                            notifies));
+                            config.get(Flags.DATABASE_SCHEMA),
+                            config.get(Flags.DATABASE_NOTIFY)));
         } catch (IllegalArgumentException e) {
             throw new InvalidSettingException(FailureText.of(e));
         }
     }
 
     /** Throws an {@link InvalidSettingException} that names each changed setting that only a Raft member has. */
-    public static void refuseRaftSettings(LaunchSettings settings) {
-        MemberConfig config = settings.config();
-        Declarations defaults = TextSettings.declared();
-        Declarations actual = new Declarations();
-        MemberFlags.read(actual, settings); // declares these values as defaults
+    public static void refuseRaftSettings(MemberConfig config) {
         List<String> found = new ArrayList<>();
-        for (Setting setting : actual.all()) {
-            String reason = whyUnused(setting);
-            if (!reason.isEmpty()
-                    && !setting.defaultText()
-                            .equals(defaults.get(setting.name()).defaultText())) {
-                found.add("--" + setting.name() + " (" + reason + ")");
+        for (Setting<?> setting : Flags.declared().all()) {
+            if (!setting.whyRaftOnly().isEmpty() && !config.text(setting).equals(setting.defaultText())) {
+                found.add("--" + setting.name() + " (" + setting.whyRaftOnly() + ")");
             }
         }
-        if (config.service().leases().checkpoint()) {
-            found.add("the feature gate LeaseCheckpoint (the log always has the remaining TTLs)");
-        }
-        if (config.maintenance().corruption().atStart()) {
-            found.add("the feature gate InitialCorruptCheck (" + COMPARED + ")");
-        }
-        if (!config.maintenance().corruption().compactionInterval().isZero()) {
-            found.add("the feature gate CompactHashCheck (" + COMPARED + ")");
+        for (FeatureGate gate : FeatureGate.values()) {
+            if (!gate.whyRaftOnly().isEmpty() && config.isEnabled(gate)) {
+                found.add("the feature gate " + gate.text() + " (" + gate.whyRaftOnly() + ")");
+            }
         }
         ConfigRules.refuseIf(
                 !found.isEmpty(),
                 "the log is in a database, so remove the settings that do not apply: " + String.join("; ", found));
-    }
-
-    /** Returns an empty text for a setting that applies. */
-    private static String whyUnused(Setting setting) {
-        if (setting.name().startsWith("backup-")) {
-            return "use the database's backups, or \"quoratectl snapshot save\" (in an application, with Snapshots.save)";
-        }
-        return switch (setting.name()) {
-            case "socket-reuse-port" -> "";
-            case "wal-dir", "max-wals", "max-snapshots", "unsafe-no-fsync" -> "an instance has no WAL";
-            case "bootstrap-defrag-threshold-megabytes" -> "the local store is empty at each startup";
-            case "initial-snapshot" -> "use \"quoratectl snapshot restore FILE --database-url URL\"";
-            case "corrupt-check-time" -> COMPARED;
-            case "downgrade-check-time" -> "there is no cluster to downgrade";
-            default ->
-                switch (setting.group()) {
-                    case "Raft" -> "an instance does not run Raft";
-                    case "Cluster", "Discovery", "Peers and sockets", "TLS for peers" -> NO_PEERS;
-                    default -> "";
-                };
-        };
     }
 }

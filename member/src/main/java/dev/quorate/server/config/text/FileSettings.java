@@ -4,7 +4,10 @@ package dev.quorate.server.config.text;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.text.ReadLimit;
 import dev.quorate.api.text.SecretFlags;
+import dev.quorate.server.config.Declarations;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InvalidSettingException;
+import dev.quorate.server.config.Setting;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -26,9 +29,10 @@ public final class FileSettings {
     private static final Set<String> SECURITY_SECTIONS =
             Set.of("client-transport-security", "peer-transport-security", "clienttlsinfo", "peertlsinfo");
 
+    private static final String DATABASE_URL = Flags.DATABASE_URL.name();
     private static final Set<Object> NOTHING = Set.of(false, "", List.of(), Map.of());
 
-    private final Map<String, Setting> byKey = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private final Map<String, Setting<?>> byKey = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final Map<String, Integer> lines = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final Map<String, String> values = new LinkedHashMap<>();
     private final Map<String, Object> unknownSecurityKeys = new LinkedHashMap<>();
@@ -38,7 +42,7 @@ public final class FileSettings {
     private FileSettings(Declarations declared, List<String> warnings) {
         this.declared = declared;
         this.warnings = warnings;
-        for (Setting setting : declared.all()) {
+        for (Setting<?> setting : declared.all()) {
             byKey.put(setting.key(), setting);
         }
         byKey.remove("");
@@ -59,8 +63,8 @@ public final class FileSettings {
         }
         found.addTree("", entries);
         found.unknownSecurityKeys.forEach(found::ignoreIfHarmless);
-        if (found.lines.containsKey(DatabaseFlags.URL) && !found.values.containsKey(DatabaseFlags.URL)) {
-            warnings.add(DatabaseFlags.URL + " in the configuration file" + found.place(DatabaseFlags.URL)
+        if (found.lines.containsKey(DATABASE_URL) && !found.values.containsKey(DATABASE_URL)) {
+            warnings.add(DATABASE_URL + " in the configuration file" + found.place(DATABASE_URL)
                     + " is ignored because it is empty; without a database, the log is in Raft");
         }
         return found.values;
@@ -85,7 +89,7 @@ public final class FileSettings {
         } catch (RuntimeException e) {
             // The parser indents its excerpts of the file, which may begin within a password.
             String cause =
-                    text.contains(DatabaseFlags.URL) ? FailureText.of(e).replaceAll(":?\\R {4}.*", "") : e.getMessage();
+                    text.contains(DATABASE_URL) ? FailureText.of(e).replaceAll(":?\\R {4}.*", "") : e.getMessage();
             throw new InvalidSettingException("error converting YAML to JSON: " + file + ": " + cause
                     + (text.contains("\u00a0") ? "; replace the no-break spaces by spaces" : ""));
         }
@@ -94,7 +98,7 @@ public final class FileSettings {
     private void addTree(String section, Map<?, ?> entries) {
         entries.forEach((name, value) -> {
             String key = section + name;
-            Setting setting = byKey.get(key);
+            Setting<?> setting = byKey.get(key);
             if (setting != null) {
                 values.put(setting.name(), checked(setting, ConfigFile.textOf(setting, value, place(setting.key()))));
             } else if (SECURITY_SECTIONS.contains(
@@ -124,7 +128,7 @@ public final class FileSettings {
         String lower = key.toLowerCase(Locale.ROOT);
         String section = lower.startsWith("peer") ? "peer-transport-security." : "client-transport-security.";
         String name = lower.substring(lower.indexOf('.') + 1).replaceFirst("^peer-", "");
-        Setting successor = byKey.get(section + (name.equals("ca-file") ? "trusted-ca-file" : name));
+        Setting<?> successor = byKey.get(section + (name.equals("ca-file") ? "trusted-ca-file" : name));
         boolean replaced =
                 successor != null && !Set.of("", "false").contains(values.getOrDefault(successor.name(), ""));
         String advice = successor != null ? "; use " + successor.key() : "; the keys are " + keysOf(section);
@@ -149,7 +153,7 @@ public final class FileSettings {
         return lines.containsKey(key) ? " (line " + lines.get(key) + ")" : "";
     }
 
-    private static String checked(Setting setting, String text) {
+    private static String checked(Setting<?> setting, String text) {
         if (setting.type() == Setting.Type.CHOICES || (setting.type() == Setting.Type.CHOICE && text.isEmpty())) {
             return setting.defaultText(); // as etcd, which ignores the first and completes the second
         }

@@ -3,13 +3,18 @@ package dev.quorate.server.config.text;
 
 import dev.quorate.log.Logs;
 import dev.quorate.server.config.ConfigRules;
+import dev.quorate.server.config.Declarations;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.InvalidSettingException;
-import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.Setting;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apiguardian.api.API;
@@ -40,9 +45,9 @@ public final class TextSettings {
      * @throws InvalidSettingException if a name is not that of a member's setting, or a value is malformed
      */
     public static TextSettings of(Map<String, String> values) {
-        Declarations declared = declared();
+        Declarations declared = Flags.declared();
         new TreeMap<>(values).forEach((name, value) -> {
-            Setting setting = declared.find(name);
+            Setting<?> setting = declared.find(name);
             if (setting == null) {
                 throw new InvalidSettingException(
                         name + " is not a setting of a member; see docs/operators/configuration.md");
@@ -60,19 +65,13 @@ public final class TextSettings {
      */
     public static TextSettings read(Path file) {
         List<String> warnings = new ArrayList<>();
-        return new TextSettings(FileSettings.read(declared(), file, warnings), warnings);
+        return new TextSettings(FileSettings.read(Flags.declared(), file, warnings), warnings);
     }
 
     /** Returns whether a member has a setting with this name. */
     @API(status = API.Status.INTERNAL)
     public static boolean isSetting(String name) {
-        return declared().find(name) != null;
-    }
-
-    static Declarations declared() {
-        Declarations declared = new Declarations();
-        MemberFlags.read(declared, MemberConfig.DEFAULTS);
-        return declared;
+        return Flags.declared().find(name) != null;
     }
 
     /** Returns the names of the settings that have a value. */
@@ -88,27 +87,47 @@ public final class TextSettings {
      * @throws InvalidSettingException if a value is not allowed
      */
     public MemberConfig applyTo(MemberConfig base) {
-        MemberFlags.Result result = resultFor(base);
-        ConfigRules.refuseIf(
-                result.database().isGiven(),
-                "a MemberConfig cannot hold the database-* settings: pass them to EmbeddedMember.Builder");
-        return result.config();
-    }
-
-    /** Like {@link #applyTo}, but also returns the settings that are not part of the configuration. */
-    @API(status = API.Status.INTERNAL)
-    public MemberFlags.Result resultFor(MemberConfig base) {
-        return resultFor(LaunchSettings.of(base));
-    }
-
-    /** Like {@link #resultFor(MemberConfig)}, but the base also provides the settings outside the configuration. */
-    @API(status = API.Status.INTERNAL)
-    public MemberFlags.Result resultFor(LaunchSettings base) {
-        Declarations in = new Declarations(values);
-        MemberFlags.Result result = MemberFlags.read(in, base);
         List<String> all = new ArrayList<>(warnings);
-        all.addAll(in.warnings());
+        MemberConfig config = apply(values, base, all);
         all.forEach(Logs.of(TextSettings.class)::warn);
-        return result;
+        return config;
+    }
+
+    /**
+     * Like {@link #applyTo}, but logs nothing.
+     *
+     * @param given by name; the texts have passed {@link Setting#check}, and other names are ignored
+     * @param warnings receives each value that is deprecated or has no effect
+     */
+    @API(status = API.Status.INTERNAL)
+    public static MemberConfig apply(Map<String, String> given, MemberConfig base, List<String> warnings) {
+        MemberConfig config = base.withTexts(given);
+        ConfigRules.checkTexts(given.keySet(), base, config);
+        warnings.addAll(Flags.declared().warnings(given));
+        if (given.containsKey(Flags.V2_DEPRECATION.name()) && !config.discardsV2Data()) {
+            warnings.add("--v2-deprecation is deprecated and scheduled for removal in v3.8."
+                    + " The default value is enforced, ignoring user input.");
+            config = config.with(Flags.V2_DEPRECATION, base.get(Flags.V2_DEPRECATION));
+        }
+        String unserved = FeatureGate.TXN_MODE_WRITE_WITH_SHARED_BUFFER.text();
+        Boolean enabled = Flags.FEATURE_GATES.valueIn(given).get(unserved);
+        if (enabled != null) {
+            warnings.add("--feature-gates " + unserved + "=" + enabled
+                    + " has no effect: transactions copy no write buffer");
+        }
+        return withOwnCluster(config);
+    }
+
+    /** As in etcd, the server's default cluster follows the name. */
+    private static MemberConfig withOwnCluster(MemberConfig config) {
+        String usual = Flags.NAME.defaultValue();
+        if (config.name().equals(usual)
+                || !config.text(Flags.INITIAL_CLUSTER)
+                        .equals(usual + "=" + Flags.INITIAL_ADVERTISE_PEER_URLS.defaultText())) {
+            return config;
+        }
+        String own = (config.name().isEmpty() ? usual : config.name()) + "=";
+        String members = own + String.join("," + own, config.get(Flags.INITIAL_ADVERTISE_PEER_URLS));
+        return config.with(Flags.INITIAL_CLUSTER, Optional.of(InitialCluster.parse(members)));
     }
 }

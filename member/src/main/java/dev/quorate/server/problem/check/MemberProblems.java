@@ -11,7 +11,8 @@ import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.server.app.Member;
-import dev.quorate.server.config.ClusterConfig;
+import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.problem.ProblemList;
 import dev.quorate.server.runtime.Environment;
 import java.util.ArrayList;
@@ -70,8 +71,8 @@ public final class MemberProblems {
         Membership membership = member.membership();
         List<List<String>> urls = PeerUrlCheck.configured(member.settings().config());
         ProblemList list = environment.problems();
-        ClusterConfig cluster = member.settings().config().cluster();
-        if (cluster.forceNew() && !cluster.autopilot().enabled()) {
+        MemberConfig config = member.settings().config();
+        if (config.get(Flags.FORCE_NEW_CLUSTER) && !config.get(Flags.AUTOPILOT)) {
             list.watch(() -> List.of(ProblemCode.MEMBERS_FORCED.of(
                     "it runs with --force-new-cluster, which has removed any other members at this startup")));
         }
@@ -103,7 +104,7 @@ public final class MemberProblems {
     }
 
     private List<Problem> withOwnRemedies(List<Problem> problems) {
-        boolean hasPort = !member.settings().config().clients().listenUrls().isEmpty();
+        boolean hasPort = member.settings().config().servesClients();
         return problems.stream()
                 .map(one -> one.withRemedy(forExpiringKeys(one).orElseGet(() -> remedies.apply(one, hasPort))))
                 .toList();

@@ -7,8 +7,8 @@ import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.ShellText;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.membership.Membership;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.PeerConfig;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -22,9 +22,10 @@ public final class PeerUrlCheck {
     /** Returns the advertised URLs and those of the initial cluster. A restart may leave both at their default. */
     public static List<List<String>> configured(MemberConfig config) {
         return Stream.of(
-                        config.peers().advertiseUrls(), config.seeds().members().getOrDefault(config.name(), List.of()))
+                        config.get(Flags.INITIAL_ADVERTISE_PEER_URLS),
+                        config.seeds().members().getOrDefault(config.name(), List.of()))
                 .map(PeerUrlCheck::normalized)
-                .filter(urls -> !urls.isEmpty() && !urls.equals(PeerConfig.DEFAULTS.advertiseUrls()))
+                .filter(urls -> !urls.isEmpty() && !urls.equals(Flags.INITIAL_ADVERTISE_PEER_URLS.defaultValue()))
                 .toList();
     }
 

@@ -5,11 +5,11 @@ import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.security.TokenSigner;
 import dev.quorate.server.app.Member;
-import dev.quorate.server.config.AuthConfig;
-import dev.quorate.server.config.BackupConfig;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.Setting;
 import dev.quorate.server.runtime.Environment;
-import dev.quorate.server.runtime.MemberSettings;
 
 /** Exports the settings that must be equal on all members, so that {@code doctor} can compare them. */
 final class SharedSettings {
@@ -24,51 +24,42 @@ final class SharedSettings {
 
     void show(Member member, Environment environment) {
         MemberConfig config = member.settings().config();
-        MemberSettings.Retention retention = member.settings().retention();
-        show("heartbeat-interval", config.consensus().heartbeatMillis());
-        show("election-timeout", config.consensus().electionMillis());
-        show("pre-vote", config.consensus().preVote());
-        show("peer-transport", config.peers().transport());
-        show("autopilot", config.cluster().autopilot().enabled());
-        show("strict-reconfig-check", config.cluster().strictReconfigCheck());
-        show("max-learners", config.cluster().learnersMax());
-        show("max-request-bytes", config.service().requestBytesMax());
-        show("max-txn-ops", config.service().txnOpsMax());
-        show(
-                "auto-compaction-retention",
-                retention.byTime() && retention.amount() > 0
-                        ? DurationText.format(retention.amount())
-                        : retention.amount());
-        show("feature-gates=LeaseCheckpoint", config.service().leases().checkpoint());
-        show(
-                "feature-gates=CompactHashCheck",
-                !config.maintenance().corruption().compactionInterval().isZero());
-        if (config.service().prefixQuotaFile().isEmpty()) {
-            showQuotaRules("", "");
+        for (Setting<?> setting : Flags.declared().all()) {
+            if (setting.equals(Flags.PREFIX_QUOTA_FILE)) {
+                if (config.get(Flags.PREFIX_QUOTA_FILE).isEmpty()) {
+                    showQuotaRules("", "");
+                }
+            } else if (setting.isShared(config)) {
+                show(setting.name(), textOf(setting, config, environment));
+            }
         }
-        if (!config.clients().listenUrls().isEmpty()) {
-            AuthConfig auth = config.service().auth();
+        for (FeatureGate gate : FeatureGate.values()) {
+            if (gate.isShared()) {
+                show("feature-gates=" + gate.text(), config.isEnabled(gate));
+            }
+        }
+    }
+
+    /** Returns a value without secrets, and without the parts that may differ between members. */
+    private static String textOf(Setting<?> setting, MemberConfig config, Environment environment) {
+        if (setting.equals(Flags.AUTO_COMPACTION_RETENTION)) {
+            MemberConfig.Retention retention = config.retention();
+            return retention.byTime() && retention.amount() > 0
+                    ? DurationText.format(retention.amount())
+                    : String.valueOf(retention.amount());
+        } else if (setting.equals(Flags.AUTH_TOKEN)) {
             TokenSigner signer = environment.credentials() == null
                     ? null
                     : environment.credentials().signer();
-            show("auth-token", auth.tokenType() + (signer == null ? "" : signer.describe()));
-            show("auth-token-ttl", auth.simpleTokenTtl().toSeconds());
-            show("client-cert-auth", member.settings().certificatesAreUsers());
-            show("enable-v2", config.clients().httpSettings().v2());
+            return config.tokenType() + (signer == null ? "" : signer.describe());
+        } else if (setting.equals(Flags.BACKUP_URL)) {
+            return config.get(Flags.BACKUP_URL)
+                    .map(url -> "checksum "
+                            + Integer.toHexString(
+                                    url.replaceFirst("/*([?].*)?$", "").hashCode()))
+                    .orElse("none");
         }
-        BackupConfig backup = config.maintenance().backup();
-        if (backup.folder().isPresent() || backup.url().isPresent()) {
-            show(
-                    "backup-url",
-                    backup.url()
-                            .map(url -> "checksum "
-                                    + Integer.toHexString(
-                                            url.replaceFirst("/*([?].*)?$", "").hashCode()))
-                            .orElse("none"));
-            show("backup-interval", DurationText.format(backup.interval()));
-            show("backup-retention", backup.retention());
-            show("backup-log-interval", DurationText.format(backup.logInterval()));
-        }
+        return config.text(setting);
     }
 
     /** Replaces the fingerprint of the prefix quotas, which is empty without rules. */

@@ -7,6 +7,7 @@ import dev.quorate.lease.LeaseTime;
 import dev.quorate.lease.Lessor;
 import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.server.apply.MemberState;
+import dev.quorate.server.config.FeatureGate;
 import dev.quorate.server.replication.ApplyCatchUp;
 import dev.quorate.server.replication.LeaderCalls;
 import dev.quorate.server.replication.LinearizableReads;
@@ -43,7 +44,7 @@ public final class LeaderLeases implements LeaseKeeping {
         clock = environment.clock();
         catchUp = replication.catchUp();
         reads = replication.reads();
-        fastKeepAlive = settings.leases().fastKeepAlive();
+        fastKeepAlive = settings.config().isEnabled(FeatureGate.FAST_LEASE_KEEP_ALIVE);
         leader =
                 new LeaderCalls(state.membership(), replication, new AsyncDelays(environment.timer()), clock, settings);
         pauseDetector = new PauseDetector(
@@ -53,7 +54,7 @@ public final class LeaderLeases implements LeaseKeeping {
                 lessor,
                 new LeaseCheckpoints.Peers(state.membership(), replication, settings),
                 clock,
-                settings.leases().checkpoint());
+                settings.config().isEnabled(FeatureGate.LEASE_CHECKPOINT));
         checkpoints.work.listWhileLeading(environment, replication::leadingTerm);
     }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.security.TlsProtocols;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InvalidSettingException;
-import dev.quorate.server.config.LeaseConfig;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.Setting;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URL;
@@ -49,91 +51,84 @@ class TextSettingsTest {
         return TextSettings.of(Map.of(name, value)).applyTo(base);
     }
 
-    private static Declarations declared(MemberConfig base) {
-        Declarations declared = new Declarations();
-        MemberFlags.read(declared, base);
-        return declared;
-    }
-
     private static Map<String, String> texts(MemberConfig config) {
         Map<String, String> texts = new HashMap<>();
-        declared(config).all().forEach(setting -> texts.put(setting.name(), setting.defaultText()));
+        Flags.declared().all().forEach(setting -> texts.put(setting.name(), config.text(setting)));
         return texts;
     }
 
-    private static String another(Setting setting) {
+    private static String another(Setting<?> setting) {
         return SAMPLES.getOrDefault(
                 setting.name(),
                 switch (setting.type()) {
                     case BOOL -> String.valueOf(setting.defaultText().equals("false"));
                     case INT, UINT, UINT32 -> "777";
                     case DURATION -> "7s";
+                    case GATES -> "AllAlpha=true";
                     case URLS, ORIGINS -> "http://127.0.0.7:7";
                     default -> "a=b";
                 });
     }
 
-    /** Finds a declaration that takes its default from one component and sets another. */
     @Test
-    void changesTheComponentOfEachSettingAndNoOther() {
-        MemberConfig base = TextSettings.of(
-                        Map.of("cert-file", "c", "peer-cert-file", "p", "feature-gates", "CompactHashCheck=true"))
-                .applyTo(MemberConfig.DEFAULTS);
-        for (Setting setting : declared(base).all()) {
+    void changesEachSettingAndNoOther() {
+        for (Setting<?> setting : Flags.declared().all()) {
             String name = setting.name();
-            if (setting.effect() != Setting.Effect.SERVED
-                    || name.startsWith("database-") // MemberConfig has no component for these
-                    || List.of("feature-gates", "v2-deprecation", "allow-old-etcd")
-                            .contains(name)) {
-                continue;
-            }
-            MemberConfig changed = apply(base, name, another(setting));
-            assertThat(changed).as(name).isNotEqualTo(base);
+            MemberConfig changed = apply(MemberConfig.DEFAULTS, name, another(setting));
+
+            Map<String, String> expected = texts(MemberConfig.DEFAULTS);
+            expected.put(name, another(setting));
+            assertThat(texts(changed)).as(name).isEqualTo(expected);
             assertThat(TextSettings.of(Map.of()).applyTo(changed))
                     .as("%s is kept", name)
                     .isEqualTo(changed);
-            Map<String, String> expected = texts(base);
-            expected.put(name, another(setting));
-            if (!List.of("cipher-suites", "auto-compaction-retention")
-                    .contains(name)) { // these are stored in other forms
-                assertThat(texts(changed)).as(name).isEqualTo(expected);
-            }
         }
-    }
-
-    @Test
-    void keepsEarlierValuesOfSettingsThatShareAComponent() {
-        String suite = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
-        MemberConfig config = apply(apply(MemberConfig.DEFAULTS, "cipher-suites", suite), "tls-max-version", "TLS1.2");
-        assertThat(config.peers().tls().settings().protocols())
-                .isEqualTo(TlsProtocols.of("", "TLS1.2", List.of(suite)));
-
-        config = apply(apply(config, "feature-gates", "LeaseCheckpoint=true"), "feature-gates", "PriorityRequest=true");
-        assertThat(config.service().leases()).isEqualTo(new LeaseConfig(true, true, true));
-
-        MemberConfig hourly = apply(config, "auto-compaction-retention", "1h");
-        assertThatThrownBy(() -> apply(hourly, "auto-compaction-mode", "revision"))
-                .hasMessageContaining("set --auto-compaction-retention with it");
     }
 
     @Test
     void checksTheAddressesOfPeersAsTheServerDoes() {
-        assertThat(apply(MemberConfig.DEFAULTS, "peer-cert-file", "p")
-                        .peers()
-                        .tls()
-                        .settings()
-                        .rules()
-                        .clientAddress())
+        assertThat(MemberConfig.DEFAULTS.tls(Flags.PEER_TLS).rules().clientAddress())
                 .isTrue();
     }
 
     @Test
-    void reportsTheDefaultsOfTheRecordsForFeatureGates() {
-        MemberConfig unset = TextSettings.of(Map.of()).applyTo(MemberConfig.DEFAULTS);
-        for (FeatureGate gate : FeatureGate.values()) {
-            assertThat(apply(unset, "feature-gates", gate.text() + "=" + gate.isEnabled(Map.of())))
-                    .isEqualTo(unset);
-        }
+    void takesZeroForTheDefaultAndIgnoresAnEmptyUrl() {
+        MemberConfig base = MemberConfig.DEFAULTS
+                .with(Flags.COMPACTION_BATCH_LIMIT, 5)
+                .with(Flags.LISTEN_PEER_URLS, List.of("http://127.0.0.7:7"));
+
+        assertThat(apply(base, "compaction-batch-limit", "0").get(Flags.COMPACTION_BATCH_LIMIT))
+                .isEqualTo(1000);
+        assertThat(apply(base, "listen-peer-urls", "")).isEqualTo(base);
+    }
+
+    @Test
+    void keepsDiscardingV2DataAfterAnIgnoredStage() {
+        MemberConfig discarding = apply(MemberConfig.DEFAULTS, "v2-deprecation", "write-only-drop-data");
+
+        assertThat(apply(discarding, "v2-deprecation", "write-only").discardsV2Data())
+                .isTrue();
+    }
+
+    @Test
+    void showsNoValueInItsText() {
+        assertThat(apply(MemberConfig.DEFAULTS, "discovery-password", "tulip"))
+                .hasToString("MemberConfig[discovery-password]");
+    }
+
+    @Test
+    void keepsEarlierValuesOfSettingsThatBelongTogether() {
+        String suite = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
+        MemberConfig config = apply(apply(MemberConfig.DEFAULTS, "cipher-suites", suite), "tls-max-version", "TLS1.2");
+        assertThat(config.tls(Flags.PEER_TLS).protocols()).isEqualTo(TlsProtocols.of("", "TLS1.2", List.of(suite)));
+
+        config = apply(apply(config, "feature-gates", "LeaseCheckpoint=true"), "feature-gates", "PriorityRequest=true");
+        assertThat(config.isEnabled(FeatureGate.LEASE_CHECKPOINT)).isTrue();
+        assertThat(config.isEnabled(FeatureGate.PRIORITY_REQUEST)).isTrue();
+
+        MemberConfig hourly = apply(config, "auto-compaction-retention", "1h");
+        assertThatThrownBy(() -> apply(hourly, "auto-compaction-mode", "revision"))
+                .hasMessageContaining("set --auto-compaction-retention with it");
     }
 
     @ParameterizedTest

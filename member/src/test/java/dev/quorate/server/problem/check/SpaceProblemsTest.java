@@ -17,6 +17,7 @@ import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.problem.StoreSpace;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.server.app.TestMember;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.Pools;
 import java.util.ArrayDeque;
@@ -128,8 +129,7 @@ class SpaceProblemsTest {
     }
 
     private static TestMember member() {
-        TestMember test =
-                new TestMember(config -> config.withService(service -> service.withQuotaBytes(QUOTA_BYTES)), voter(1));
+        TestMember test = new TestMember(config -> config.with(Flags.QUOTA_BACKEND_BYTES, QUOTA_BYTES), voter(1));
         test.log.lead(1);
         return test;
     }

@@ -2,6 +2,7 @@
 package dev.quorate.server.backup.state;
 
 import dev.quorate.membership.MemberIds;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import java.util.Collection;
 import java.util.List;
@@ -26,7 +27,7 @@ public record BackupOwner(long tokenHash, Set<String> peerUrls) {
 
     public static BackupOwner ofSeeds(MemberConfig config) {
         return of(
-                config.cluster().token(),
+                config.get(Flags.INITIAL_CLUSTER_TOKEN),
                 config.seeds().members().values().stream().flatMap(List::stream).toList());
     }
 

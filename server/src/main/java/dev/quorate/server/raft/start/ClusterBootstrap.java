@@ -10,7 +10,7 @@ import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.server.boot.BootException;
-import dev.quorate.server.config.ClusterConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
@@ -47,9 +47,9 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
      */
     static ClusterBootstrap of(LaunchSettings settings, RemoteMembers others) {
         MemberConfig config = others.discover(settings.config());
-        return config.cluster().initialState() == ClusterConfig.State.NEW
+        return config.get(Flags.INITIAL_CLUSTER_STATE) == Flags.ClusterState.NEW
                 ? ofNew(settings.withConfig(config), others)
-                : ofExisting(config, others, settings.allowsOldEtcd());
+                : ofExisting(config, others, settings.config().get(Flags.ALLOW_OLD_ETCD));
     }
 
     /**
@@ -59,7 +59,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
      */
     static ClusterBootstrap of(MemberConfig config, MemberFeature.KnownCluster known) {
         if (known.members().isEmpty()) {
-            throw new BootException("data dir " + config.storage().dataDir() + " holds a store but no log: move the"
+            throw new BootException("data dir " + config.get(Flags.DATA_DIR) + " holds a store but no log: move the"
                     + " data dir away if the cluster has a leader, and this instance joins again");
         }
         return new ClusterBootstrap(
@@ -88,7 +88,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
         // The first hard state follows the first entry. A member that joins has that entry from a leader.
         boolean lacksState = log.state().equals(HardState.EMPTY)
                 && !log.entries().isEmpty()
-                && config.cluster().initialState() == ClusterConfig.State.NEW;
+                && config.get(Flags.INITIAL_CLUSTER_STATE) == Flags.ClusterState.NEW;
         if ((log.state().term() != 1 && !lacksState) || log.snapshot().index() != 0) {
             return List.of();
         }
@@ -112,7 +112,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
         if (MemberIds.isRandom(identity.memberId())) {
             return List.of(); // the cluster id is random too
         }
-        throw new BootException("the WAL of data dir " + config.storage().dataDir() + " lacks some of the initial"
+        throw new BootException("the WAL of data dir " + config.get(Flags.DATA_DIR) + " lacks some of the initial"
                 + " members, as after a crash during the first startup: start this member with the --initial-cluster"
                 + " and --initial-cluster-token that its cluster was bootstrapped with");
     }
@@ -166,7 +166,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
         List<Member> matched = match(configured, found);
         Member self = byName(matched, config.name());
         // A member with client URLs that has never published them may join: it was left out of a restore.
-        boolean unpublished = !config.clients().publishedUrls().isEmpty()
+        boolean unpublished = !config.publishedUrls().isEmpty()
                 && found.members().stream()
                         .anyMatch(member ->
                                 member.id() == self.id() && member.clientUrls().isEmpty());
@@ -200,7 +200,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
     private static void checkAdvertised(MemberConfig config, InitialCluster cluster) {
         List<String> configured = cluster.members().getOrDefault(config.name(), List.of());
         List<String> advertised =
-                config.peers().advertiseUrls().stream().sorted().toList();
+                config.get(Flags.INITIAL_ADVERTISE_PEER_URLS).stream().sorted().toList();
         Optional<String> difference = UrlLists.difference(advertised, configured);
         if (difference.isEmpty()) {
             return;
@@ -227,7 +227,7 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
     }
 
     private static void checkLearners(MemberConfig config, List<Member> members) {
-        if (members.stream().filter(Member::learner).count() > config.cluster().learnersMax()) {
+        if (members.stream().filter(Member::learner).count() > config.get(Flags.MAX_LEARNERS)) {
             throw new BootException("membership: too many learner members in cluster");
         }
     }
@@ -235,8 +235,12 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
     private static List<Member> members(MemberConfig config, InitialCluster cluster) {
         SortedMap<String, List<String>> urls = cluster.members();
         List<Member> members = new ArrayList<>();
-        urls.forEach((name, reached) -> members.add(
-                new Member(MemberIds.ofMember(reached, config.cluster().token()), name, reached, List.of(), false)));
+        urls.forEach((name, reached) -> members.add(new Member(
+                MemberIds.ofMember(reached, config.get(Flags.INITIAL_CLUSTER_TOKEN)),
+                name,
+                reached,
+                List.of(),
+                false)));
         members.sort((some, other) -> Long.compareUnsigned(some.id(), other.id()));
         return members;
     }

@@ -7,7 +7,7 @@ import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.server.boot.BootException;
-import dev.quorate.server.config.ClusterConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
 import java.io.IOException;
@@ -24,7 +24,7 @@ final class DiscoveredCluster {
      * @throws BootException if the discovery fails
      */
     static MemberConfig resolve(MemberConfig config, Adapters adapters) {
-        DiscoverySettings settings = config.cluster().discovery();
+        DiscoverySettings settings = config.discovery();
         if (settings.hasRegistry()) {
             return join(config, settings, adapters);
         }
@@ -32,20 +32,20 @@ final class DiscoveredCluster {
             return config;
         }
         try {
-            String found = discovery(adapters)
-                    .lookUp(settings, config.name(), config.peers().advertiseUrls());
-            return config.withCluster(cluster -> cluster.withInitialMembers(Optional.of(InitialCluster.parse(found))));
+            String found =
+                    discovery(adapters).lookUp(settings, config.name(), config.get(Flags.INITIAL_ADVERTISE_PEER_URLS));
+            return config.with(Flags.INITIAL_CLUSTER, Optional.of(InitialCluster.parse(found)));
         } catch (IOException e) {
             throw new BootException("error setting up initial cluster: " + FailureText.of(e), e);
         }
     }
 
     private static MemberConfig join(MemberConfig config, DiscoverySettings settings, Adapters adapters) {
-        if (config.cluster().initialState() == ClusterConfig.State.EXISTING) {
+        if (config.get(Flags.INITIAL_CLUSTER_STATE) == Flags.ClusterState.EXISTING) {
             throw new BootException("discovery URL should not be set when joining existing initial cluster");
         }
-        InitialCluster self =
-                InitialCluster.of(config.name(), config.peers().advertiseUrls()).normalized();
+        InitialCluster self = InitialCluster.of(config.name(), config.get(Flags.INITIAL_ADVERTISE_PEER_URLS))
+                .normalized();
         List<String> urls = self.members().values().iterator().next();
         InitialCluster found;
         try {
@@ -57,8 +57,8 @@ final class DiscoveredCluster {
         if (found.hasDuplicateUrl()) {
             throw new BootException("discovery cluster " + found + " has duplicate url");
         }
-        return config.withCluster(
-                cluster -> cluster.withInitialMembers(Optional.of(found)).withToken(settings.clusterToken()));
+        return config.with(Flags.INITIAL_CLUSTER, Optional.of(found))
+                .with(Flags.INITIAL_CLUSTER_TOKEN, settings.clusterToken());
     }
 
     private static ClusterDiscovery discovery(Adapters adapters) {

@@ -11,6 +11,7 @@ import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.PeerTransport;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.datadir.DataDir;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ final class LostDataGuard {
             StoredMember stored, StoredLog log, Member member, PeerTransport transport, FaultHandler faults) {
         long self = stored.identity().memberId();
         if (stored.identity().clusterId() != MemberIds.ofCluster(List.of(self))
-                || stored.config().cluster().forceNew()
+                || stored.config().get(Flags.FORCE_NEW_CLUSTER)
                 || log.snapshot().index() != 0
                 || log.entries().stream()
                                 .filter(entry -> entry.type() != EntryType.NORMAL)

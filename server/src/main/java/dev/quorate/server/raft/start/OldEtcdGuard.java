@@ -16,9 +16,9 @@ import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.apply.OldEtcd;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.StorageConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.StorageEngines;
 import java.nio.file.Files;
@@ -42,21 +42,20 @@ final class OldEtcdGuard {
 
     OldEtcdGuard(LaunchSettings settings, RemoteMembers remote) {
         config = settings.config();
-        allowsRisk = settings.allowsOldEtcd();
+        allowsRisk = settings.config().get(Flags.ALLOW_OLD_ETCD);
         this.remote = remote;
     }
 
     /** Checks a directory of etcd that Quorate has never locked, without changing a file. */
     void checkIfForeign(StartingDirectory directory, Adapters adapters) {
-        StorageConfig storage = config.storage();
-        if (!storage.engine().equals("bbolt")
-                || !DataDir.storedEngines(storage.dataDir()).equals(List.of("bbolt"))
-                || Files.exists(storage.dataDir().resolve("member/LOCK"))) {
+        if (!config.get(Flags.STORAGE).equals("bbolt")
+                || !DataDir.storedEngines(config.get(Flags.DATA_DIR)).equals(List.of("bbolt"))
+                || Files.exists(config.get(Flags.DATA_DIR).resolve("member/LOCK"))) {
             return;
         }
         directory.check();
-        try (DataDir data =
-                        DataDir.openReadOnly(storage.dataDir(), storage.walDir().orElse(null));
+        try (DataDir data = DataDir.openReadOnly(
+                        config.get(Flags.DATA_DIR), config.get(Flags.WAL_DIR).orElse(null));
                 StorageEngine store =
                         StorageEngines.named("bbolt", adapters).openReadOnly(data.storeOf("bbolt"), Buckets.ALL)) {
             Wal.read(data.wal(), Long.MAX_VALUE, 0).ifPresent(log -> check(data, store, log));
@@ -84,7 +83,7 @@ final class OldEtcdGuard {
         boolean crashed = data.hadLog() && log.tornTail().isPresent();
         boolean switches = !log.endsWithOwnBatch() && !crashed;
         if (asked
-                || config.cluster().forceNew()
+                || config.get(Flags.FORCE_NEW_CLUSTER)
                 || !(switches || (OldEtcd.isOld(rows.clusterVersion()) && !OldEtcd.isUnknown(rows.clusterVersion())))) {
             return;
         }

@@ -7,6 +7,8 @@ import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.app.Member;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.DifferencesFile;
@@ -92,7 +94,7 @@ final class OpenedMember implements StartupSequence.Opened {
 
     @Override
     public RaftLog openLog(Member member, RaftBootstrap start) {
-        if (stored.hasLog() && config.maintenance().corruption().atStart()) {
+        if (stored.hasLog() && config.isEnabled(FeatureGate.INITIAL_CORRUPT_CHECK)) {
             machine.checkHashes(stored, member);
         }
         LostDataGuard.install(
@@ -113,7 +115,7 @@ final class OpenedMember implements StartupSequence.Opened {
                 machine.filterV2Data(assembly.member(), ports.environment().faults());
         DataDir data = stored.dataDir();
         if (data != null) {
-            data.rememberForce(config.cluster().forceNew()
+            data.rememberForce(config.get(Flags.FORCE_NEW_CLUSTER)
                     || assembly.member().settings().launch().skipsForce());
         }
         assembly.member()
@@ -122,7 +124,11 @@ final class OpenedMember implements StartupSequence.Opened {
                         content.snapshot().index());
         machine.releasePeerPorts();
         CompletableFuture<Void> admission = Admission.await(
-                stored.identity(), asked, config.peers().advertiseUrls(), ports.peers(), ports.environment());
+                stored.identity(),
+                asked,
+                config.get(Flags.INITIAL_ADVERTISE_PEER_URLS),
+                ports.peers(),
+                ports.environment());
         StoreGuard guard = parts.own(new StoreGuard(stored, asked, machine.remote(), ports, assembly.member()));
         CompletableFuture<Void> cleared = guard.install(admission, host.waits());
         LogLimits limits = volume.fit(

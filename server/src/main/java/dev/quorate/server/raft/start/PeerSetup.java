@@ -3,6 +3,7 @@ package dev.quorate.server.raft.start;
 
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.platform.Adapters;
+import dev.quorate.log.Logs;
 import dev.quorate.raft.spi.PeerIdentity;
 import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerSettings;
@@ -12,8 +13,9 @@ import dev.quorate.raft.spi.PeerTransportProvider;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.FeatureGate;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.SocketConfig;
 import dev.quorate.server.runtime.StartWaits;
 import dev.quorate.server.startup.ReservedPorts;
 import java.util.Optional;
@@ -35,9 +37,15 @@ final class PeerSetup {
         this.config = config;
         this.adapters = adapters;
         this.ports = ports;
-        provider = config.peers().listenUrls().isEmpty()
+        provider = config.get(Flags.LISTEN_PEER_URLS).isEmpty()
                 ? null
-                : named(config.peers().transport(), adapters).orElse(null);
+                : named(config.get(Flags.PEER_TRANSPORT), adapters).orElse(null);
+        if (config.isEnabled(FeatureGate.SET_MEMBER_LOCAL_ADDR)
+                && config.localAddress().isEmpty()) {
+            Logs.of(PeerSetup.class)
+                    .warn("unable to set a member local address due to lack of suitable local addresses"
+                            + " in --initial-advertise-peer-urls");
+        }
     }
 
     boolean hasTransport() {
@@ -46,18 +54,18 @@ final class PeerSetup {
 
     void reservePorts() {
         if (provider != null && provider.listensOnSockets()) {
-            ports.reserve(config.peers().listenUrls());
+            ports.reserve(config.get(Flags.LISTEN_PEER_URLS));
         }
     }
 
     RemoteMembers remoteMembers(@Nullable PeerTls tls, StartWaits waits) {
-        long requestNanos = TimeUnit.MILLISECONDS.toNanos(config.consensus().requestTimeoutMillis());
+        long requestNanos = TimeUnit.MILLISECONDS.toNanos(config.requestTimeoutMillis());
         return new RemoteMembers(provider, tls, sockets(), requestNanos, adapters, waits);
     }
 
     /** Opens a transport that does not listen yet. The caller closes it. */
     Peers open(ClusterBootstrap.Identity identity, @Nullable PeerTls tls, PeerObserver observer) {
-        ReservedPorts.removeStaleSockets(config.peers().listenUrls());
+        ReservedPorts.removeStaleSockets(config.get(Flags.LISTEN_PEER_URLS));
         if (provider == null) {
             return Member.noPeers();
         }
@@ -66,29 +74,28 @@ final class PeerSetup {
                         new PeerIdentity(
                                 identity.memberId(),
                                 identity.clusterId(),
-                                config.peers().advertiseUrls(),
+                                config.get(Flags.INITIAL_ADVERTISE_PEER_URLS),
                                 EtcdVersion.SERVER,
                                 MIN_CLUSTER_VERSION),
-                        config.peers().listenUrls(),
+                        config.get(Flags.LISTEN_PEER_URLS),
                         tls,
-                        TimeUnit.MILLISECONDS.toNanos(1_000 + config.consensus().electionMillis()),
-                        config.service().requestBytesMax(),
+                        TimeUnit.MILLISECONDS.toNanos(1_000 + config.get(Flags.ELECTION_TIMEOUT)),
+                        config.get(Flags.MAX_REQUEST_BYTES),
                         sockets()),
                 observer);
     }
 
     /** As in etcd, no timeout is below its default, because the other members send heartbeats for that. */
     private PeerSockets sockets() {
-        SocketConfig sockets = config.peers().sockets();
         return new PeerSockets(
-                sockets.reusePort(),
+                config.get(Flags.SOCKET_REUSE_PORT),
                 Math.max(
                         PeerSockets.DEFAULTS.readTimeoutNanos(),
-                        sockets.readTimeout().toNanos()),
+                        config.get(Flags.RAFT_READ_TIMEOUT).toNanos()),
                 Math.max(
                         PeerSockets.DEFAULTS.writeTimeoutNanos(),
-                        sockets.writeTimeout().toNanos()),
-                sockets.localAddress());
+                        config.get(Flags.RAFT_WRITE_TIMEOUT).toNanos()),
+                config.localAddress());
     }
 
     /**

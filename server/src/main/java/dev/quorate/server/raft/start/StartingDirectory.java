@@ -3,8 +3,9 @@ package dev.quorate.server.raft.start;
 
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
-import dev.quorate.server.config.StorageConfig;
+import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.DirectoryLock;
 import dev.quorate.server.datadir.StaleLog;
@@ -19,21 +20,21 @@ import java.util.Optional;
  * the directory. Confined to the starting thread.
  */
 final class StartingDirectory {
-    private final StorageConfig config;
+    private final MemberConfig config;
     private final DirectoryLock lock;
     private final V2Data v2;
 
     StartingDirectory(LaunchSettings settings, DirectoryLock lock) {
         this.lock = lock;
-        config = settings.config().storage();
-        v2 = new V2Data(config, settings.discardsV2Data());
+        config = settings.config();
+        v2 = new V2Data(config);
     }
 
     /** Completes an interrupted replacement of the member, and refuses a directory on which no member may start. */
     void check() {
-        DataDir.resumeReplacement(config.dataDir());
-        refuseEmptyBesideData(config.dataDir());
-        StaleLog.refuse(config.dataDir(), config.walDir().orElse(null));
+        DataDir.resumeReplacement(config.get(Flags.DATA_DIR));
+        refuseEmptyBesideData(config.get(Flags.DATA_DIR));
+        StaleLog.refuse(config.get(Flags.DATA_DIR), config.get(Flags.WAL_DIR).orElse(null));
         v2.checkIfForeign();
     }
 
@@ -52,7 +53,9 @@ final class StartingDirectory {
                     + " migrate again. To start empty, move it away");
         } else if (Files.isDirectory(data.resolve("snap"))
                 && Files.isDirectory(wal)
-                && !config.walDir().map(own -> own.toAbsolutePath().normalize()).equals(Optional.of(wal))) {
+                && !config.get(Flags.WAL_DIR)
+                        .map(own -> own.toAbsolutePath().normalize())
+                        .equals(Optional.of(wal))) {
             throw new BootException(
                     "data dir " + data + " contains snap and wal, so it is the directory member of another"
                             + " data dir, and this member would start empty in it. Set data-dir to its parent; if it is a copy,"
@@ -67,6 +70,7 @@ final class StartingDirectory {
 
     /** Opens the directory. It stays locked after the result is closed. */
     DataDir open() {
-        return DataDir.open(config.dataDir(), config.walDir().orElse(null), lock);
+        return DataDir.open(
+                config.get(Flags.DATA_DIR), config.get(Flags.WAL_DIR).orElse(null), lock);
     }
 }

@@ -4,8 +4,8 @@ package dev.quorate.server.raft.start;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
 import dev.quorate.membership.MemberIds;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.PeerConfig;
 import java.util.List;
 
 /**
@@ -42,7 +42,7 @@ record StoreClaim(Kind kind, long clusterId, long memberId, long startId, String
         Member sole = members.size() == 1 ? members.get(0) : null;
         boolean plain = sole != null
                 && clusterId == MemberIds.ofCluster(List.of(sole.id()))
-                && (sole.peerUrls().equals(PeerConfig.DEFAULTS.advertiseUrls())
+                && (sole.peerUrls().equals(Flags.INITIAL_ADVERTISE_PEER_URLS.defaultValue())
                         || sole.name().equals(MemberConfig.DEFAULTS.name()));
         return new StoreClaim(plain ? Kind.PLAIN : Kind.MEMBER, clusterId, sole == null ? 0 : sole.id(), 0, name);
     }

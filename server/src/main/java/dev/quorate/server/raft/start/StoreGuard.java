@@ -17,6 +17,7 @@ import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
@@ -82,21 +83,22 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
         MemberConfig config = settings.config();
         peers = ports.peers();
         environment = ports.environment();
-        List<String> listed = config.cluster().autopilot().enabled()
+        List<String> listed = config.get(Flags.AUTOPILOT)
                 ? List.of()
                 : config.seeds().members().entrySet().stream()
                         .filter(seed -> !seed.getKey().equals(config.name()))
                         .flatMap(seed -> seed.getValue().stream())
-                        .filter(url -> !config.peers().advertiseUrls().contains(url))
+                        .filter(url ->
+                                !config.get(Flags.INITIAL_ADVERTISE_PEER_URLS).contains(url))
                         .distinct()
                         .toList();
-        Kind kind = listed.isEmpty() || config.cluster().forceNew()
+        Kind kind = listed.isEmpty() || config.get(Flags.FORCE_NEW_CLUSTER)
                 ? Kind.MEMBER
                 : kindOf(stored, founders, settings.embedded());
         StoreClaim own = claim(config, kind, stored.identity());
-        boolean listens = !config.peers().listenUrls().isEmpty();
+        boolean listens = !config.get(Flags.LISTEN_PEER_URLS).isEmpty();
         if (settings.embedded() && !listens && kind == Kind.STARTING_PLAIN) { // the others could not find it
-            throw new BootException("data dir " + config.storage().dataDir() + " holds a store that has run alone, and"
+            throw new BootException("data dir " + config.get(Flags.DATA_DIR) + " holds a store that has run alone, and"
                     + " its name " + config.name() + " is not in initial-cluster. To grow this store into the cluster,"
                     + " set name to one of " + config.seeds().members().keySet() + ", and start all with"
                     + " autopilot=true. To keep it apart, remove initial-cluster");
@@ -125,7 +127,7 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
     }
 
     private static StoreClaim claim(MemberConfig config, Kind kind, ClusterBootstrap.Identity ids) {
-        String name = config.name() + " at " + String.join(",", config.peers().advertiseUrls());
+        String name = config.name() + " at " + String.join(",", config.get(Flags.INITIAL_ADVERTISE_PEER_URLS));
         return new StoreClaim(kind, ids.clusterId(), ids.memberId(), new SecureRandom().nextLong(), name);
     }
 
@@ -133,8 +135,7 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
      * Answers on the port at which the autopilot waits, if that is for a plain store to grow: only it has no record.
      */
     static void answerWhileGrowing(MemberConfig config, PeerCalls calls) {
-        if (DataDir.holdsLog(config.storage())
-                && !DataDir.hasAutopilotRecord(config.storage().dataDir())) {
+        if (DataDir.holdsLog(config) && !DataDir.hasAutopilotRecord(config.get(Flags.DATA_DIR))) {
             Bytes own = claim(config, Kind.PLAIN, new ClusterBootstrap.Identity(0, 0))
                     .encode();
             calls.handle(CALL, request -> CompletableFuture.completedFuture(own));
@@ -157,21 +158,21 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
         MemberConfig config = stored.config();
         WalContent log = stored.content();
         if (log == null
-                || config.cluster().autopilot().enabled()
-                || config.cluster().forceNew()
+                || config.get(Flags.AUTOPILOT)
+                || config.get(Flags.FORCE_NEW_CLUSTER)
                 || config.seeds().members().size() < 2) {
             return;
         }
         Map<Long, List<String>> members = stored.survivorLog(log).peerUrls();
         List<String> owner = members.getOrDefault(log.memberId(), List.of());
-        List<String> own = config.peers().advertiseUrls();
+        List<String> own = config.get(Flags.INITIAL_ADVERTISE_PEER_URLS);
         if (!Collections.disjoint(owner, own)
                 || members.values().stream().allMatch(other -> Collections.disjoint(other, own))) {
             return;
         }
         config.seeds().members().forEach((name, listed) -> {
             if (!name.equals(config.name()) && !Collections.disjoint(listed, owner)) {
-                throw new BootException("data dir " + config.storage().dataDir() + " belongs to member " + name + " at "
+                throw new BootException("data dir " + config.get(Flags.DATA_DIR) + " belongs to member " + name + " at "
                         + String.join(",", owner) + ", but this instance has the settings of member " + config.name()
                         + ". Start " + config.name() + " on its own data dir. If that is lost, replace the member with"
                         + " \"member remove\" and \"member add\", and start it on an empty data dir with"
@@ -328,7 +329,7 @@ final class StoreGuard implements AutoCloseable, ProblemList.Journal {
     private static BootException refusal(LaunchSettings settings, Kind own, String other) {
         MemberConfig config = settings.config();
         String autopilot = settings.embedded() ? "autopilot=true" : "--autopilot";
-        String self = config.name() + " in data dir " + config.storage().dataDir();
+        String self = config.name() + " in data dir " + config.get(Flags.DATA_DIR);
         if (own == Kind.EMPTY) {
             return new BootException(self + " would bootstrap a second store beside " + other + ", which holds a store"
                     + " that has run alone. To grow that store into the cluster, stop all instances, and start all with "

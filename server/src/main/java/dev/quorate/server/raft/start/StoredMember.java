@@ -23,9 +23,8 @@ import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.BootException;
-import dev.quorate.server.config.ClusterConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.config.StorageConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.MemberRows;
 import dev.quorate.server.datadir.StorageEngines;
@@ -85,13 +84,13 @@ record StoredMember(
             EngineContext context,
             boolean starts,
             OpenParts parts) {
-        StorageEngineProvider provider = StorageEngines.named(config.storage().engine(), adapters);
-        Path directory = config.storage().dataDir();
+        StorageEngineProvider provider = StorageEngines.named(config.get(Flags.STORAGE), adapters);
+        Path directory = config.get(Flags.DATA_DIR);
         if (provider.durable()) {
             starting.check();
             DataDir.checkEngine(directory, provider.name());
             boolean hadStore = DataDir.storedEngine(directory).isPresent();
-            ClusterBootstrap bootstrap = DataDir.holdsLog(config.storage()) ? null : cluster.get();
+            ClusterBootstrap bootstrap = DataDir.holdsLog(config) ? null : cluster.get();
             DataDir dataDir = parts.own(starting.open());
             Path folder = dataDir.store(provider.name());
             long keptBytes = logLimits(config, context.memory()).catchUpBytesMax();
@@ -104,8 +103,8 @@ record StoredMember(
             if (content == null) {
                 content = readLog(config, dataDir, engine, keptBytes, starts);
             }
-            maybeDefragment(engine, config.maintenance().defragmentationBytes());
-            boolean resumes = config.cluster().autopilot().enabled() && content != null && isBlank(content);
+            maybeDefragment(engine, config.defragmentationBytes());
+            boolean resumes = config.get(Flags.AUTOPILOT) && content != null && isBlank(content);
             if (resumes || (content == null && bootstrap == null)) { // the WAL files are empty
                 bootstrap = cluster.get();
             }
@@ -117,7 +116,7 @@ record StoredMember(
         }
         if (DataDir.holdsMember(directory)) {
             throw new BootException("data dir " + directory + " holds a member, which storage "
-                    + config.storage().engine() + " would not read: choose another data dir or storage");
+                    + config.get(Flags.STORAGE) + " would not read: choose another data dir or storage");
         }
         ClusterBootstrap bootstrap = cluster.get();
         return new StoredMember(config, parts.own(provider.open(directory, Buckets.ALL)), null, null, bootstrap);
@@ -128,7 +127,7 @@ record StoredMember(
         long applied = StoreReplacement.storedIndex(store);
         WalContent log = Wal.read(dataDir.wal(), applied, keptBytes).orElse(null);
         if (log != null) {
-            if (config.cluster().forceNew()) {
+            if (config.get(Flags.FORCE_NEW_CLUSTER)) {
                 MemberRows.refuseForeignWal(dataDir.wal(), log, store);
             }
             dataDir.requireContinuation(log, applied);
@@ -140,8 +139,8 @@ record StoredMember(
 
     static LogLimits logLimits(MemberConfig config, MemoryBudget memory) {
         return LogLimits.of(
-                config.consensus().snapshotCount(),
-                config.consensus().snapshotCatchUpEntries(),
+                config.get(Flags.SNAPSHOT_COUNT),
+                config.get(Flags.SNAPSHOT_CATCHUP_ENTRIES),
                 memory.share(MemoryBudget.Use.ENTRIES).limitBytes());
     }
 
@@ -218,7 +217,7 @@ record StoredMember(
         if (log == null) {
             return RaftBootstrap.of(Objects.requireNonNull(bootstrap).initialMembers());
         }
-        if (isBlank(log) && (bootstrap != null || config.cluster().initialState() == ClusterConfig.State.NEW)) {
+        if (isBlank(log) && (bootstrap != null || config.get(Flags.INITIAL_CLUSTER_STATE) == Flags.ClusterState.NEW)) {
             // The process was killed after it had created the log and before the first entry.
             ClusterBootstrap again = bootstrap != null ? bootstrap : ClusterBootstrap.ofNew(config);
             if (again.identity().equals(identity())) {
@@ -237,7 +236,7 @@ record StoredMember(
 
     /** With the autopilot, a forced recovery has replaced the log before the member starts. */
     private boolean forcesAsEtcd() {
-        return config.cluster().forceNew() && !config.cluster().autopilot().enabled();
+        return config.get(Flags.FORCE_NEW_CLUSTER) && !config.get(Flags.AUTOPILOT);
     }
 
     private RaftBootstrap forceNewCluster(SurvivorLog log) {
@@ -266,9 +265,12 @@ record StoredMember(
     void prepareTimeline(TimelineFile timeline, RaftBootstrap start, Consumer<UnaryOperator<Lineage>> autopilotRecord) {
         Position end = start.storedEnd();
         timeline.open(
-                identity().clusterId(), config.cluster().token(), config.peers().advertiseUrls(), end);
+                identity().clusterId(),
+                config.get(Flags.INITIAL_CLUSTER_TOKEN),
+                config.get(Flags.INITIAL_ADVERTISE_PEER_URLS),
+                end);
         if (forcesAsEtcd()) {
-            Path data = config.storage().dataDir();
+            Path data = config.get(Flags.DATA_DIR);
             if (content != null && !start.bootstrap().isEmpty() && DataDir.hasAutopilotRecord(data)) {
                 Lineage.Fork fork = new Lineage.Fork(
                         identity().clusterId(), survivorLog(content).commitIndex(), end);
@@ -305,10 +307,7 @@ record StoredMember(
     }
 
     Volume volume() {
-        return dataDir == null
-                ? Volume.UNLIMITED
-                : Volume.of(
-                        config.storage().dataDir(), config.cluster().autopilot().enabled());
+        return dataDir == null ? Volume.UNLIMITED : Volume.of(config.get(Flags.DATA_DIR), config.get(Flags.AUTOPILOT));
     }
 
     Volume walVolume() {
@@ -320,13 +319,12 @@ record StoredMember(
         if (dataDir == null) {
             return new MemoryLog();
         }
-        StorageConfig storage = config.storage();
         WalOptions options = new WalOptions(
                 dataDir.wal(),
                 dataDir.snap(),
                 segmentBytes,
-                new WalOptions.Retention(storage.walsMax(), storage.snapshotsMax()),
-                !storage.unsafeNoSync(),
+                new WalOptions.Retention(config.get(Flags.MAX_WALS), config.get(Flags.MAX_SNAPSHOTS)),
+                !config.get(Flags.UNSAFE_NO_FSYNC),
                 member::membershipSnapshot,
                 observer);
         Wal log = content == null
@@ -337,7 +335,8 @@ record StoredMember(
             return log;
         } catch (IOException e) {
             log.close();
-            throw new BootException("cannot write to data dir " + storage.dataDir() + ": " + FailureText.of(e), e);
+            throw new BootException(
+                    "cannot write to data dir " + config.get(Flags.DATA_DIR) + ": " + FailureText.of(e), e);
         }
     }
 }

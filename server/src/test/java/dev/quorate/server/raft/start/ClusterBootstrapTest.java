@@ -9,7 +9,7 @@ import dev.quorate.api.platform.Adapters;
 import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.server.boot.BootException;
-import dev.quorate.server.config.ClusterConfig;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
@@ -35,14 +35,13 @@ class ClusterBootstrapTest {
 
     private static MemberConfig member(String name, String url, String cluster) {
         return MemberConfig.DEFAULTS
-                .withName(name)
-                .withPeers(peers -> peers.withAdvertiseUrls(List.of(url)))
-                .withCluster(initial -> initial.withInitialMembers(Optional.of(InitialCluster.parse(cluster))));
+                .with(Flags.NAME, name)
+                .with(Flags.INITIAL_ADVERTISE_PEER_URLS, List.of(url))
+                .with(Flags.INITIAL_CLUSTER, Optional.of(InitialCluster.parse(cluster)));
     }
 
     private static MemberConfig joining(String name, String url, String cluster) {
-        return member(name, url, cluster)
-                .withCluster(existing -> existing.withInitialState(ClusterConfig.State.EXISTING));
+        return member(name, url, cluster).with(Flags.INITIAL_CLUSTER_STATE, Flags.ClusterState.EXISTING);
     }
 
     private ClusterBootstrap found(MemberConfig config) {
@@ -68,7 +67,7 @@ class ClusterBootstrapTest {
 
     @Test
     void derivesDifferentIdsFromDifferentTokens() {
-        ClusterBootstrap result = found(member("b", B_URL, THREE).withCluster(cluster -> cluster.withToken("other")));
+        ClusterBootstrap result = found(member("b", B_URL, THREE).with(Flags.INITIAL_CLUSTER_TOKEN, "other"));
         assertThat(result.identity().clusterId()).isNotEqualTo(CLUSTER);
         assertThat(result.identity().memberId()).isNotEqualTo(B);
     }
@@ -85,7 +84,7 @@ class ClusterBootstrapTest {
     @Test
     void takesSeveralUrlsOfAMember() {
         ClusterBootstrap result = found(member("a", "", "a=http://10.0.0.1:1,b=http://10.0.0.2:1,a=http://10.0.0.1:2")
-                .withPeers(peers -> peers.withAdvertiseUrls(List.of("http://10.0.0.1:2", "http://10.0.0.1:1"))));
+                .with(Flags.INITIAL_ADVERTISE_PEER_URLS, List.of("http://10.0.0.1:2", "http://10.0.0.1:1")));
         assertThat(result.initialMembers())
                 .filteredOn(member -> member.name().equals("a"))
                 .singleElement()
@@ -138,8 +137,7 @@ class ClusterBootstrapTest {
                         + " --initial-advertise-peer-urls=http://127.0.0.1:1"
                         + " (resolved urls: \"http://127.0.0.1:1\" != \"http://127.0.0.1:22380\")");
         refuses(
-                member("a", A_URL, THREE)
-                        .withPeers(peers -> peers.withAdvertiseUrls(List.of(A_URL, "http://127.0.0.1:1"))),
+                member("a", A_URL, THREE).with(Flags.INITIAL_ADVERTISE_PEER_URLS, List.of(A_URL, "http://127.0.0.1:1")),
                 "--initial-advertise-peer-urls has http://127.0.0.1:1 but missing from --initial-cluster="
                         + "a=http://127.0.0.1:1,a=http://127.0.0.1:22380");
         refuses(
@@ -213,7 +211,7 @@ class ClusterBootstrapTest {
                                 + B_URL + "\"]}]")
                 .answer(B_URL, PeerCallNames.VERSION, 7, "{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\"}");
         refuses(
-                joining("a", A_URL, "a=" + A_URL + ",b=" + B_URL).withCluster(cluster -> cluster.withLearnersMax(0)),
+                joining("a", A_URL, "a=" + A_URL + ",b=" + B_URL).with(Flags.MAX_LEARNERS, 0),
                 "membership: too many learner members in cluster");
     }
 
@@ -256,7 +254,7 @@ class ClusterBootstrapTest {
                 .hasMessageContainingAll("member 5 runs etcd " + old, fixed, "--allow-old-etcd", "Kubernetes");
         RemoteMembers remote =
                 new RemoteMembers(peers, null, PeerSockets.DEFAULTS, 1, Adapters.INSTALLED, new StartWaits());
-        assertThat(ClusterBootstrap.of(LaunchSettings.of(config).withAllowsOldEtcd(true), remote)
+        assertThat(ClusterBootstrap.of(LaunchSettings.of(config.with(Flags.ALLOW_OLD_ETCD, true)), remote)
                         .identity()
                         .memberId())
                 .isEqualTo(4);

@@ -15,6 +15,7 @@ import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
@@ -105,7 +106,7 @@ class OldEtcdGuardTest {
     @Test
     void doesNotAskBeforeAForcedStartup() {
         store("3.4.0");
-        check(MemberConfig.DEFAULTS.withCluster(cluster -> cluster.withForceNew(true)));
+        check(MemberConfig.DEFAULTS.with(Flags.FORCE_NEW_CLUSTER, true));
         assertThat(peers.asked).isEmpty();
     }
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.config.text;
+package dev.quorate.server.config;
 
 import dev.quorate.api.platform.Metrics;
 import java.util.Arrays;
@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  *
  * <p>Source: etcd v3.7.1, {@code server/features/etcd_features.go}.
  */
-@API(status = API.Status.INTERNAL)
+@API(status = API.Status.STABLE)
 public enum FeatureGate {
     ALL_ALPHA("AllAlpha", Stage.ALPHA, "Enables all alpha gates that are not set explicitly."),
     ALL_BETA("AllBeta", Stage.BETA, "Enables all beta gates that are not set explicitly."),
@@ -23,17 +23,23 @@ public enum FeatureGate {
     INITIAL_CORRUPT_CHECK(
             "InitialCorruptCheck",
             Stage.ALPHA,
-            "At startup, the member compares its keys with its peers to detect corruption."),
+            "At startup, the member compares its keys with its peers to detect corruption.",
+            false,
+            Flags.COMPARED),
     COMPACT_HASH_CHECK(
             "CompactHashCheck",
             Stage.ALPHA,
-            "The leader compares the members' compaction hashes to detect corruption."),
+            "The leader compares the members' compaction hashes to detect corruption.",
+            true,
+            Flags.COMPARED),
     TXN_MODE_WRITE_WITH_SHARED_BUFFER(
             "TxnModeWriteWithSharedBuffer", Stage.BETA, "No effect: Quorate's transactions never copy a write buffer."),
     LEASE_CHECKPOINT(
             "LeaseCheckpoint",
             Stage.ALPHA,
-            "Replicates the remaining TTL of leases, so that a leader change does not reset it."),
+            "Replicates the remaining TTL of leases, so that a leader change does not reset it.",
+            true,
+            "the log always has the remaining TTLs"),
     LEASE_CHECKPOINT_PERSIST(
             "LeaseCheckpointPersist", Stage.ALPHA, "Requires `LeaseCheckpoint`, and has no additional effect."),
     SET_MEMBER_LOCAL_ADDR(
@@ -57,11 +63,19 @@ public enum FeatureGate {
     private final String text;
     private final Stage stage;
     private final String description;
+    private final boolean shared;
+    private final String whyRaftOnly;
 
     FeatureGate(String text, Stage stage, String description) {
+        this(text, stage, description, false, "");
+    }
+
+    FeatureGate(String text, Stage stage, String description, boolean shared, String whyRaftOnly) {
         this.text = text;
         this.stage = stage;
         this.description = description;
+        this.shared = shared;
+        this.whyRaftOnly = whyRaftOnly;
     }
 
     static Optional<FeatureGate> named(String name) {
@@ -75,23 +89,32 @@ public enum FeatureGate {
 
     /** Returns the stage and the effect, in whole sentences. */
     public String description() {
-        return (stage == Stage.ALPHA ? "Alpha. " : "Beta. ") + description;
+        return (stage == Stage.ALPHA ? "Alpha. " : "Beta. ") + description + (shared ? Setting.SHARED : "");
+    }
+
+    /** Returns whether all members must agree on the gate. */
+    @API(status = API.Status.INTERNAL)
+    public boolean isShared() {
+        return shared;
+    }
+
+    /** Returns why an instance whose log is in a database rejects the gate; empty if it accepts the gate. */
+    @API(status = API.Status.INTERNAL)
+    public String whyRaftOnly() {
+        return whyRaftOnly;
     }
 
     /** Returns whether the gate is enabled, given the gates that are set. Those of the stage beta are by default. */
-    public boolean isEnabled(Map<String, Boolean> given) {
-        return isEnabled(given, stage == Stage.BETA && this != ALL_BETA);
-    }
-
-    boolean isEnabled(Map<String, Boolean> given, boolean now) {
-        FeatureGate all = stage == Stage.ALPHA ? ALL_ALPHA : ALL_BETA;
-        return given.getOrDefault(text, now || given.getOrDefault(all.text, false));
+    boolean isEnabled(Map<String, Boolean> given) {
+        boolean byStage = stage == Stage.ALPHA ? given.getOrDefault(ALL_ALPHA.text, false) : this != ALL_BETA;
+        return given.getOrDefault(text, byStage);
     }
 
     /** Registers a metric for each gate. */
-    public static void register(Metrics metrics, Map<String, Boolean> given) {
+    @API(status = API.Status.INTERNAL)
+    public static void register(Metrics metrics, MemberConfig config) {
         for (FeatureGate gate : values()) {
-            int enabled = gate.isEnabled(given) ? 1 : 0;
+            int enabled = config.isEnabled(gate) ? 1 : 0;
             metrics.gauge(
                     "etcd_server_feature_enabled",
                     "Whether or not a feature is enabled. 1 is enabled, 0 is not.",

@@ -1,20 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.server.config.text;
+package dev.quorate.server.config;
 
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.GoText;
+import dev.quorate.api.url.IpAddresses;
 import dev.quorate.api.url.MemberUrl;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the values of settings. Error messages are those of Go's flag package, where it has one. */
+/** Parses and writes the values of settings. Error messages are those of Go's flag package, where it has one. */
 final class Values {
     private Values() {}
 
@@ -129,5 +135,58 @@ final class Values {
                         .map(MemberUrl::text)
                         .distinct()
                         .toList();
+    }
+
+    /** Rejects host names, as etcd does. A program may still put them into a configuration. */
+    static List<String> listenUrls(String text) {
+        List<String> urls = urls(text);
+        for (String one : urls) {
+            MemberUrl url = MemberUrl.parse(one);
+            boolean bindable = url.isUnix() || url.host().equals("localhost") || IpAddresses.isIpAddress(url.host());
+            ConfigRules.refuseIf(!bindable, "expected IP in URL for binding (" + url + ")");
+        }
+        return urls;
+    }
+
+    static List<String> list(String text) {
+        return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
+    }
+
+    static Optional<String> nonEmpty(String text) {
+        return text.isEmpty() ? Optional.empty() : Optional.of(text);
+    }
+
+    /** For periodic compaction, a plain number is in hours. For revisions, a duration counts in nanoseconds. */
+    static long retention(String text, boolean byTime) {
+        if (text.isEmpty()) {
+            return 0;
+        } else if (text.matches("[+]?[0-9]+")) {
+            long number =
+                    new BigInteger(text).min(BigInteger.valueOf(Long.MAX_VALUE)).longValue();
+            return byTime ? TimeUnit.HOURS.toNanos(number) : number;
+        }
+        try {
+            return duration(text).toNanos();
+        } catch (IllegalArgumentException e) {
+            String problem = text.matches("[-+]?[0-9.]+") ? "missing unit in" : "invalid";
+            throw new InvalidSettingException(
+                    "error parsing CompactionRetention: time: " + problem + " duration \"" + text + "\"");
+        }
+    }
+
+    static boolean isZero(Object value) {
+        return value instanceof Number number ? number.longValue() == 0 : value.equals(Duration.ZERO);
+    }
+
+    /** Returns a value as it would be written in a flag. */
+    static String text(Object value) {
+        return switch (value) {
+            case Optional<?> optional -> optional.isPresent() ? text(optional.get()) : "";
+            case Collection<?> several -> several.stream().map(String::valueOf).collect(Collectors.joining(","));
+            case Map<?, ?> gates -> text(new TreeMap<>(gates).entrySet());
+            case Duration time -> DurationText.format(time);
+            case Enum<?> word -> word.name().toLowerCase(Locale.ROOT);
+            default -> value.toString();
+        };
     }
 }
