@@ -4,7 +4,6 @@ package dev.quorate.quota;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.problem.QuotaReport.Rule;
 import dev.quorate.api.problem.QuotaReport.Usage;
-import dev.quorate.api.text.Utf8Text;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,7 +48,8 @@ public final class RulesParser {
      * @throws IllegalArgumentException with the line and the remedy; the message quotes nothing from the file
      */
     public static QuotaRules parse(byte[] content) {
-        return new RulesParser().parse(Utf8Text.decode(content));
+        String text = new String(content, StandardCharsets.UTF_8);
+        return new RulesParser().parse(text.startsWith("\ufeff") ? text.substring(1) : text);
     }
 
     private QuotaRules parse(String text) {
@@ -63,7 +63,7 @@ public final class RulesParser {
                     .toList();
             require(
                     String.join("", words).chars().allMatch(c -> c > ' ' && c < 0x7f),
-                    "a character is not printable ASCII; write such bytes of a prefix as \\xNN");
+                    "a character is not printable ASCII; save the file as UTF-8, and write such bytes of a prefix as \\xNN");
             require(!ended || words.isEmpty(), "only comments may follow the line \"end\"");
             if (words.equals(List.of("end"))) {
                 ended = true;

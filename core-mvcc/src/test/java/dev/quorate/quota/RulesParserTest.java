@@ -8,7 +8,6 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.problem.QuotaReport.Rule;
 import dev.quorate.api.problem.QuotaReport.Usage;
 import dev.quorate.api.seed.TestSeed;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -44,11 +43,12 @@ class RulesParserTest {
                 .isEqualTo("\\x00\\xff$\\x5cx41");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-16", "UTF-16LE", "ISO-8859-1"})
-    void rejectsOtherEncodingsThanUtf8(Charset encoding) {
-        assertThatThrownBy(() -> RulesParser.parse("# café\nend\n".getBytes(encoding)))
-                .hasMessageMatching("line 1 .*; save the text as UTF-8");
+    /** Files of rules are stored data, and the latest release has read such comments. */
+    @Test
+    void ignoresTheEncodingOfAComment() {
+        assertThat(RulesParser.parse("# café\nend\n".getBytes(StandardCharsets.ISO_8859_1)))
+                .usingRecursiveComparison()
+                .isEqualTo(RulesParser.parse("end\n".getBytes(StandardCharsets.UTF_8)));
     }
 
     @Test
