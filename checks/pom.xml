@@ -13,11 +13,9 @@
     <forbiddenapis.skip>true</forbiddenapis.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <errorprone.skipped>none</errorprone.skipped> <!-- a regular expression for the paths of files that are compiled, but not checked -->
     <!-- Checks for libraries and annotations that this project does not use: Android, Guava, Guice, Joda-Time, JUnit 4, Mockito, Truth and
          others. Each would visit every expression. -->
     <errorprone.unused>
-      -XepExcludedPaths:${errorprone.skipped}
       -Xep:ASTHelpersSuggestions:OFF -Xep:AndroidInjectionBeforeSuper:OFF -Xep:AssertEqualsArgumentOrderChecker:OFF
       -Xep:AssistedInjectAndInjectOnSameConstructor:OFF -Xep:AsyncCallableReturnsNull:OFF -Xep:AsyncFunctionReturnsNull:OFF -Xep:AutoValueBoxedValues:OFF
       -Xep:AutoValueBuilderDefaultsInConstructor:OFF -Xep:AutoValueConstructorOrderChecker:OFF -Xep:AutoValueFinalMethods:OFF -Xep:AutoValueImmutableFields:OFF
