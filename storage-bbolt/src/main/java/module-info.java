@@ -6,8 +6,6 @@ module dev.quorate.storage.bbolt {
     requires static transitive org.apiguardian.api;
     requires static transitive org.jspecify;
 
-    exports dev.quorate.storage.bbolt;
-
     provides dev.quorate.api.snapshot.SnapshotFormat with
             dev.quorate.storage.bbolt.BboltFormat;
     provides dev.quorate.api.storage.StorageEngineProvider with

@@ -9,8 +9,6 @@ module dev.quorate.storage.h2 {
     requires static transitive org.apiguardian.api;
     requires static transitive org.jspecify;
 
-    exports dev.quorate.storage.h2;
-
     provides dev.quorate.api.storage.StorageEngineProvider with
             dev.quorate.storage.h2.H2EngineProvider,
             dev.quorate.storage.h2.MemoryEngineProvider;

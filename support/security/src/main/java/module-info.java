@@ -10,7 +10,9 @@ module dev.quorate.security {
     requires static transitive org.apiguardian.api;
     requires static transitive org.jspecify;
 
-    exports dev.quorate.security;
+    exports dev.quorate.security to
+            dev.quorate.ctl,
+            dev.quorate.discovery;
     exports dev.quorate.connect to
             dev.quorate.ctl,
             dev.quorate.discovery,
