@@ -142,16 +142,10 @@ final class PostgresLog implements SharedLog {
 
     @Override
     public CompletableFuture<Long> open() {
-        String sql = schema.qualify("SELECT id FROM " + Tables.STATE);
         long former = knownStore.id;
         Lane.Work<Long> opening = session -> {
             schema.prepare(session, former == 0);
-            long found = tables.call(session, id -> false, layout -> session.query(sql, row -> row.getLong(1)));
-            if (former != 0 && found != former) {
-                throw KnownStore.lost("the schema holds another store: " + Long.toHexString(found) + " instead of "
-                        + Long.toHexString(former));
-            }
-            return found;
+            return tables.open(session, former);
         };
         return submit(chores, opening).handle((id, failure) -> {
             if (failure != null) {

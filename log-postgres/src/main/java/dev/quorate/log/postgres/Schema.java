@@ -79,7 +79,7 @@ final class Schema {
         }
     }
 
-    /** Upgrades a store of format 1 in one transaction, which only the schema's owner may do. */
+    /** Upgrades a store of format 1 in one transaction, which only the owner of its tables and routines may do. */
     void upgrade(Session session) throws SQLException {
         try {
             session.execute(qualify(script("upgrade-2.sql")));

@@ -7,8 +7,7 @@ import java.sql.SQLException;
 import java.util.function.Predicate;
 
 /**
- * Ensures that one client is answered from its own, current tables, and upgrades them if they have format 1.
- * Thread-safe.
+ * Ensures that one client is answered from its own, current tables, and that they have its format. Thread-safe.
  *
  * <p>A routine takes its snapshot before it locks the tables. If pg_repack or a restore replaces a table's file in
  * between, the routine misses rows. So an answer counts only if the files are those that were known before the call.
@@ -37,10 +36,12 @@ final class Tables {
                WHERE row_security_active(id) AND (? OR NOT EXISTS (SELECT FROM pg_policy WHERE polrelid = id))) AS hidden,
             """ + FILES;
 
+    private static final String ID = "SELECT id FROM " + STATE;
     private static final int ATTEMPTS = 5;
 
     private final Schema schema;
     private volatile Layout known = new Layout(0, "", "");
+    private volatile long storeId; // 0 until it is open
 
     /**
      * The state of the tables that a call assumes.
@@ -62,6 +63,29 @@ final class Tables {
 
     Tables(Schema schema) {
         this.schema = schema;
+    }
+
+    /**
+     * Returns the store's ID, and upgrades a store of format 1. Only an instance's first opening does so, because the
+     * upgrade changes the identity, by which a running instance recognizes a server that was replaced.
+     *
+     * @param former the ID of the store that this instance has opened before; 0 for none
+     */
+    long open(Session session, long former) throws SQLException {
+        long id = call(session, any -> false, layout -> session.query(schema.qualify(ID), row -> row.getLong(1)));
+        if (former != 0 && id != former) {
+            throw KnownStore.lost("the schema holds another store: " + Long.toHexString(id) + " instead of " + Long.toHexString(former));
+        } else if (known.format == 1 && former != 0) {
+            throw returnedToFormat1();
+        } else if (known.format == 1) {
+            schema.upgrade(session);
+        }
+        storeId = id;
+        return id;
+    }
+
+    private static SQLException returnedToFormat1() {
+        return new SQLException("the store has format 1 again", "QS009");
     }
 
     /**
@@ -95,12 +119,16 @@ final class Tables {
         throw rewritten();
     }
 
-    /** Reads the layout, upgrades format 1, and fails if this client cannot use the tables. */
+    /** Reads the layout, and fails if this client cannot use the tables. */
     private Layout survey(Session session, boolean missesRows) throws SQLException {
         Layout found = session.query(schema.qualify(SURVEY), this::read, missesRows);
-        if (found.format == 1) {
-            schema.upgrade(session);
-            found = session.query(schema.qualify(SURVEY), this::read, missesRows);
+        if (found.format == 1 && storeId != 0) {
+            long id = session.query(schema.qualify(ID), row -> row.getLong(1)); // fails for an incomplete store
+            throw id == storeId
+                    ? returnedToFormat1()
+                    : new SQLException(
+                            schema.qualify("the schema \"quorate\" holds another store: ") + Long.toHexString(id) + " instead of " + Long.toHexString(storeId),
+                            "QS002");
         }
         known = found;
         return found;

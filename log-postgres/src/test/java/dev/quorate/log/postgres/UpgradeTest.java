@@ -80,7 +80,7 @@ class UpgradeTest {
         String before = database.sql(grants);
         SharedLog log = clients.of(database.as(role).url());
         Path dump = server.dump(database);
-        assertThat(failure(Kind.REJECTED, log.open())).contains("has format 1", "schema's owner", "upgrade-2.sql").doesNotContain("CREATE");
+        assertThat(failure(Kind.REJECTED, log.open())).contains("has format 1", "owner", "upgrade-2.sql").doesNotContain("CREATE");
 
         server.psql(database.as("postgres"), UPGRADE.replace("\n", "\r\n"));
         assertThat(database.sql(grants)).isEqualTo(before);
@@ -88,8 +88,8 @@ class UpgradeTest {
         String identity = await(append(log)).server().identity();
 
         server.restore(dump, database, "--clean", "--single-transaction");
-        assertAllCallsFail(Kind.REJECTED, log, identity);
-        assertThat(failure(Kind.REJECTED, log.read(Position.ORIGIN))).contains("has format 1", "upgrade-2.sql");
+        assertAllCallsFail(Kind.UNUSABLE, log, identity);
+        assertThat(failure(Kind.UNUSABLE, log.read(Position.ORIGIN))).contains("has format 1", "upgrade-2.sql");
         database.upgradeStore();
         assertThat(await(append(log)).appended()).isEqualTo(1);
     }
@@ -114,41 +114,43 @@ class UpgradeTest {
         assertThat(await(append(log)).rows()).map(row -> row.data().length()).containsExactly(STAMPED);
     }
 
+
+
+    /** Format 1 may be a server from before a move, which an instance recognizes only by its identity. */
     @Test
-    void isRunAgainWhenARestoreBringsBackFormat1() {
+    void isRunByANewClientButByNoRunningOne() {
         database.createStore(1);
         Path dump = server.dump(database);
         SharedLog log = clients.open(database);
-        SharedLog idle = clients.open(database);
         Runnable restoreData = () -> database.sql("UPDATE quorate.store SET format = 1");
         Runnable restoreAll = () -> server.restore(dump, database, "--clean", "--single-transaction");
         for (Runnable restore : List.of(restoreAll, restoreData)) {
             String before = identity(log);
             restore.run();
+            assertAllCallsFail(Kind.UNUSABLE, log, before);
+            assertThat(failure(Kind.UNUSABLE, log.read(Position.ORIGIN))).contains("format 1 again", "former server");
+            assertThat(database.sql("SELECT format FROM quorate.store")).isEqualTo("1");
 
-            Tail refused = await(log.append(before, Position.ORIGIN, DATA, false));
-            assertThat(refused.appended()).isZero();
-            assertThat(refused.server().identity()).isNotEqualTo(before).isEqualTo(identity(idle));
-            assertThat(await(append(idle)).rows())
-                    .isNotEmpty()
-                    .allMatch(row -> row.data().length() == STAMPED);
+            assertThat(identity(clients.open(database))).isNotEqualTo(before);
+            assertThat(await(log.append(before, Position.ORIGIN, DATA, false)).appended()).isZero();
+            assertThat(await(append(log)).rows()).isNotEmpty().allMatch(row -> row.data().length() == STAMPED);
         }
     }
 
     @Test
-    void waitsForTheEndOfARestore() {
+    void isNotAdvisedForAnIncompleteStoreOrAnotherOne() {
         database.createStore(1);
         Path dump = server.dump(database);
         SharedLog log = clients.open(database);
-        String before = identity(log);
         database.sql("DROP SCHEMA quorate CASCADE");
-        for (String section : List.of("pre-data", "data")) {
-            server.restore(dump, database, "--section=" + section);
-            assertAllCallsFail(Kind.UNUSABLE, log, before);
-        }
+        server.restore(dump, database, "--section=pre-data", "--section=data");
+        assertThat(failure(Kind.UNUSABLE, log.read(Position.ORIGIN))).contains("no complete store");
+        assertThat(failure(Kind.UNUSABLE, clients.of(database.url()).open())).contains("no complete store");
+
+        database.sql("DROP SCHEMA quorate CASCADE");
+        database.createStore(1);
+        assertThat(failure(Kind.UNUSABLE, log.read(Position.ORIGIN))).contains("another store", "last copy");
         assertThat(database.sql("SELECT format FROM quorate.store")).isEqualTo("1");
-        server.restore(dump, database, "--section=post-data");
-        assertThat(await(append(log)).rows()).map(row -> row.data().length()).containsExactly(STAMPED);
     }
 
     @ParameterizedTest
