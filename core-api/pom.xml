@@ -9,7 +9,7 @@
 
   <properties>
     <module.name>dev.quorate.api</module.name>
-    <forbidden.excluded>dev/quorate/log/StandardErrorLogger.class</forbidden.excluded>
+    <forbidden.excluded>dev/quorate/logging/StandardErrorLogger.class</forbidden.excluded>
   </properties>
 
   <dependencies>

@@ -23,5 +23,5 @@ module dev.quorate.api {
     exports dev.quorate.api.rpc;
     exports dev.quorate.api.text;
     exports dev.quorate.api.url;
-    exports dev.quorate.log;
+    exports dev.quorate.logging;
 }

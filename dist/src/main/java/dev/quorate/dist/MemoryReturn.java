@@ -2,7 +2,7 @@
 package dev.quorate.dist;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.Executors;

@@ -4,7 +4,7 @@ package dev.quorate.discovery;
 import dev.quorate.api.discovery.ServiceEndpoint;
 import dev.quorate.api.url.MemberUrl;
 import dev.quorate.client.dns.SrvLookup;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -9,7 +9,7 @@ import dev.quorate.api.security.TlsFiles;
 import dev.quorate.api.security.TlsProtocols;
 import dev.quorate.api.security.TlsProvider;
 import dev.quorate.api.security.TlsSettings;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.proxy.tcp.Dialer;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;

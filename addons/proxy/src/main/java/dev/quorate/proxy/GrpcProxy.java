@@ -8,7 +8,7 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.platform.StallDetector;
 import dev.quorate.api.transport.ApiTransport;
 import dev.quorate.api.transport.MetricsEndpoint;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.proxy.cluster.GrpcUpstream;
 import dev.quorate.proxy.service.ProxyCore;
 import java.io.IOException;

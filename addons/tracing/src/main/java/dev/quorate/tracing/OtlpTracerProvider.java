@@ -3,7 +3,7 @@ package dev.quorate.tracing;
 
 import dev.quorate.api.text.AddressText;
 import dev.quorate.api.transport.CallTracer;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import io.opentelemetry.sdk.common.Clock;
 import java.util.logging.Level;
 import java.util.logging.Logger;

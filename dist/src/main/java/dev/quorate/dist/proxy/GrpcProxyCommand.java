@@ -16,7 +16,7 @@ import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.api.transport.KeepAlive;
 import dev.quorate.api.transport.ListenerSettings;
 import dev.quorate.api.url.MemberUrl;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.proxy.GrpcProxy;
 import dev.quorate.proxy.MemberTls;
 import dev.quorate.proxy.ProxySettings;

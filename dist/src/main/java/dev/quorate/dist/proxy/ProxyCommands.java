@@ -6,7 +6,7 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.dist.log.Logging;
 import dev.quorate.dist.settings.CommandLine;
 import dev.quorate.dist.settings.Usage;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.config.Declarations;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -6,7 +6,7 @@ import dev.quorate.client.RemoteServices;
 import dev.quorate.client.RemoteSettings;
 import dev.quorate.client.grpc.GrpcChannel;
 import dev.quorate.client.grpc.GrpcSettings;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.config.Flags;

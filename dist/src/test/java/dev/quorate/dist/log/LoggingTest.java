@@ -4,7 +4,7 @@ package dev.quorate.dist.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLog.Condition;
 import dev.quorate.server.shared.log.SharedConsensus.Contact;

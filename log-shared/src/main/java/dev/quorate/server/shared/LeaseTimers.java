@@ -5,7 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.lease.Lessor;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.shared.log.LogCommand;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,7 +14,7 @@ import dev.quorate.api.security.SnapshotToken;
 import dev.quorate.api.security.TokenSigner;
 import dev.quorate.auth.AuthState;
 import dev.quorate.auth.AuthStore;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.UserRecord;
 import dev.quorate.server.replication.Replication;

@@ -4,7 +4,7 @@ package dev.quorate.server.app;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.platform.Clock;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.mvcc.Gaps;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.RetriedWork;

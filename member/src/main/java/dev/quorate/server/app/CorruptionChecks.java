@@ -11,7 +11,7 @@ import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.raft.spi.PeerCallNames;

@@ -8,7 +8,7 @@ import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.ProblemCode;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.MemberSettings;

@@ -2,7 +2,7 @@
 package dev.quorate.server.apply;
 
 import dev.quorate.api.storage.WriteBatch;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.mvcc.MvccWriter;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;

@@ -4,7 +4,7 @@ package dev.quorate.server.apply;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.mvcc.SavedIndex;
 import dev.quorate.server.runtime.Environment;
 import dev.quorate.server.runtime.RetriedWork;

@@ -12,7 +12,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.lease.Lessor;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.mvcc.StoreReplacedException;
 import dev.quorate.mvcc.index.IndexSize;

@@ -5,7 +5,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.storage.WriteBatch;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.MembershipChange;
 import dev.quorate.membership.ServerVersion;

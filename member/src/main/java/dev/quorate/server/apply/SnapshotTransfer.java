@@ -7,7 +7,7 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.StorageSnapshot;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.PeerCalls;

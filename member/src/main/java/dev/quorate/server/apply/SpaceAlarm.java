@@ -8,7 +8,7 @@ import dev.quorate.api.model.AlarmMember;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.platform.Clock;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.schema.Command;
 import dev.quorate.server.replication.Replication;
 import dev.quorate.server.runtime.AsyncDelays;

@@ -28,7 +28,7 @@ import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.auth.AuthStore;
 import dev.quorate.lease.Lessor;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.mvcc.MvccWriter;
 import dev.quorate.schema.AlarmRecords;

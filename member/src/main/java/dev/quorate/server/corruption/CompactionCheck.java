@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.corruption;
 
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.schema.HashRecord;
 import java.util.ArrayList;
 import java.util.Comparator;

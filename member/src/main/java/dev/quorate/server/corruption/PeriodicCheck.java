@@ -2,7 +2,7 @@
 package dev.quorate.server.corruption;
 
 import dev.quorate.api.problem.Blame;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.schema.HashRecord;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -5,7 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.DataOrigin;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.runtime.RetriedWork;
 import java.io.UncheckedIOException;
 import java.util.HashMap;

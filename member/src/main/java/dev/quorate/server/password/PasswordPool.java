@@ -5,7 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.security.PasswordHasher;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.runtime.FairQueue;
 import java.util.ArrayList;
 import java.util.HashMap;

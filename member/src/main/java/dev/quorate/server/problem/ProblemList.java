@@ -6,7 +6,7 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.MemberProgress;

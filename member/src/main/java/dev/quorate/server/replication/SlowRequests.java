@@ -14,7 +14,7 @@ import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.Metrics;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandContext;
 import dev.quorate.schema.CommandHeader;

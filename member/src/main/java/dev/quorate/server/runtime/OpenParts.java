@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.runtime;
 
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

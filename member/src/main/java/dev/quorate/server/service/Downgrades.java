@@ -7,7 +7,7 @@ import dev.quorate.api.model.DowngradeAction;
 import dev.quorate.api.model.DowngradeResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.ServerVersion;
 import dev.quorate.schema.Command;

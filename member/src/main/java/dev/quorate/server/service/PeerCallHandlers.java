@@ -7,7 +7,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;

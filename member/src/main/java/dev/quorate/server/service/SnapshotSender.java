@@ -12,7 +12,7 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.snapshot.SnapshotImage;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.StorageSnapshot;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.apply.MemberState;

@@ -7,7 +7,7 @@ import dev.quorate.api.snapshot.SnapshotImage;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.raft.spi.PeerTransport;

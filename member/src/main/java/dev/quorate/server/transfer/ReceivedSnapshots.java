@@ -12,7 +12,7 @@ import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.api.storage.TableFiles;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.mvcc.IndexBuilder;
 import dev.quorate.raft.spi.Snapshot;
 import dev.quorate.raft.spi.SnapshotMark;

@@ -4,7 +4,7 @@ package dev.quorate.server.transfer;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.storage.StorageReader.Cursor;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

@@ -11,7 +11,7 @@ import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.rpc.WatchMethods;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.runtime.Audit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

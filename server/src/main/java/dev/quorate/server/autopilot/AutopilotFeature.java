@@ -8,7 +8,7 @@ import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.autopilot.state.Instance;

@@ -2,7 +2,7 @@
 package dev.quorate.server.autopilot;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.autopilot.decision.IntactCopy;
 import dev.quorate.server.autopilot.decision.OldDataDecision;
 import dev.quorate.server.autopilot.decision.RecoveryDecision;

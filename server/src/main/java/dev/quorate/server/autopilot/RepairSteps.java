@@ -11,7 +11,7 @@ import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.api.storage.StorageSnapshot;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.ConfState;

@@ -4,7 +4,7 @@ package dev.quorate.server.autopilot;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.storage.StorageReader.Cursor;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.app.RestartException;

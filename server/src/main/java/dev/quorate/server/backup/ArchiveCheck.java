@@ -3,7 +3,7 @@ package dev.quorate.server.backup;
 
 import dev.quorate.api.snapshot.ObjectStore.TransientException;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.LogReader.Slice;
 import dev.quorate.server.backup.ArchiveState.Chain;
 import dev.quorate.server.backup.ArchiveState.End;

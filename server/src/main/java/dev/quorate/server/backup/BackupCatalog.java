@@ -9,7 +9,7 @@ import dev.quorate.api.snapshot.ObjectStore.UnreadableException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.backup.segment.LogLink;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.Segment;

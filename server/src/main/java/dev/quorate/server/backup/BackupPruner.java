@@ -4,7 +4,7 @@ package dev.quorate.server.backup;
 import dev.quorate.api.snapshot.ObjectStore.Item;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.BackupRetention.Plan;
 import dev.quorate.server.backup.RetentionVerdict.Action;

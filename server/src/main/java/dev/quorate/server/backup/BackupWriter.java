@@ -5,7 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.snapshot.ObjectStore.Content;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.backup.BackupRetention.Plan;
 import dev.quorate.server.backup.state.BackupContent;
 import dev.quorate.server.backup.state.BackupOrigin;

@@ -6,7 +6,7 @@ import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.snapshot.SnapshotFile;
 import dev.quorate.api.snapshot.SnapshotFormat;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.segment.SegmentName;
 import dev.quorate.server.backup.state.BackupOwner;

@@ -3,7 +3,7 @@ package dev.quorate.server.backup;
 
 import dev.quorate.api.snapshot.ObjectStore.WrongKeyException;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.backup.BackupCatalog.Entry;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.store.BackupStore.FullException;

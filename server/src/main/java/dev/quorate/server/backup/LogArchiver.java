@@ -5,7 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.Checksums;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.LogReader.Slice;
 import dev.quorate.server.backup.ArchiveCheck.Found;
 import dev.quorate.server.backup.ArchiveState.Chain;

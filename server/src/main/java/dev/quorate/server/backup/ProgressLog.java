@@ -2,7 +2,7 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.platform.Clock;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 

@@ -6,7 +6,7 @@ import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.security.CredentialProvider;
 import dev.quorate.api.security.TokenSigner;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.runtime.Credentials;

@@ -3,7 +3,7 @@ package dev.quorate.server.boot;
 
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;
 import dev.quorate.server.app.RestartException;

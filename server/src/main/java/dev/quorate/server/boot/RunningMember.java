@@ -7,7 +7,7 @@ import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotException;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.LogDatabase;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.app.MemberRemovedException;

@@ -7,7 +7,7 @@ import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.LogDatabase;
 import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLogException;

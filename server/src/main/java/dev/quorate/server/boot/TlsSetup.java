@@ -12,7 +12,7 @@ import dev.quorate.api.security.TlsProvider;
 import dev.quorate.api.security.TlsSettings;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.url.MemberUrl;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;

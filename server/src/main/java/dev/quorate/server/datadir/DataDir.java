@@ -9,7 +9,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.mvcc.IndexFile;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalDamagedException;

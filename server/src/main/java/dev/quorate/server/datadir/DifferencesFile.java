@@ -6,7 +6,7 @@ import dev.quorate.api.bytes.Checksums;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.digest.ComparisonRecord;
 import dev.quorate.server.digest.WriteComparison;
 import java.io.IOException;

@@ -2,7 +2,7 @@
 package dev.quorate.server.datadir;
 
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.boot.BootException;
 import java.io.Closeable;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalSurvey;
 import dev.quorate.raft.spi.ConfChange;

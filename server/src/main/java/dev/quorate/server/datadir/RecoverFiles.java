@@ -3,7 +3,7 @@ package dev.quorate.server.datadir;
 
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

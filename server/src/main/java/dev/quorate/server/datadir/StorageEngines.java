@@ -3,7 +3,7 @@ package dev.quorate.server.datadir;
 
 import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.storage.StorageEngineProvider;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;

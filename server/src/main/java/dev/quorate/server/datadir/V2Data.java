@@ -3,7 +3,7 @@ package dev.quorate.server.datadir;
 
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.log.WalSurvey;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.schema.Buckets;

@@ -3,7 +3,7 @@ package dev.quorate.server.datadir;
 
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.files.DurableFiles;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.node.LogLimits;
 import dev.quorate.raft.node.LogRoom;

@@ -6,7 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.guest.ReplaceableServices;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.runtime.StartWaits;

@@ -3,7 +3,7 @@ package dev.quorate.server.embed;
 
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.runtime.StartWaits;

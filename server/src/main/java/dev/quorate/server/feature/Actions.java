@@ -2,7 +2,7 @@
 package dev.quorate.server.feature;
 
 import dev.quorate.api.platform.Metrics;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.runtime.Audit;
 import java.util.Locale;
 import org.apiguardian.api.API;

@@ -2,7 +2,7 @@
 package dev.quorate.server.offline;
 
 import dev.quorate.files.DurableFiles;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;

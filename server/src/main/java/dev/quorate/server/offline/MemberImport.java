@@ -11,7 +11,7 @@ import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalOptions;
 import dev.quorate.raft.spi.ConfState;

@@ -2,7 +2,7 @@
 package dev.quorate.server.offline;
 
 import dev.quorate.files.DurableFiles;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalDamagedException;
 import dev.quorate.server.datadir.DataDir;

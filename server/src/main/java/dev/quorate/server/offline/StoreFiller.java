@@ -11,7 +11,7 @@ import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.StorageReader.Cursor;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.mvcc.IndexBuilder;
 import dev.quorate.mvcc.IndexFile;
 import dev.quorate.schema.Buckets;

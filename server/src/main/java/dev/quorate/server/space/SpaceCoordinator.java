@@ -6,7 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.AlarmAction;
 import dev.quorate.api.model.AlarmRequest;
 import dev.quorate.api.model.AlarmType;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.feature.Actions;
 import dev.quorate.server.runtime.RetriedWork;

@@ -5,7 +5,7 @@ import dev.quorate.api.model.AlarmMember;
 import dev.quorate.api.model.AlarmType;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.storage.StorageException;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.app.Member;
 import dev.quorate.server.apply.MemberState;
 import dev.quorate.server.datadir.Volume;

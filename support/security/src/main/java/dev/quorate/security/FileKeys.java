@@ -3,7 +3,7 @@ package dev.quorate.security;
 
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.text.ReadLimit;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.NoSuchFileException;

@@ -2,7 +2,7 @@
 package dev.quorate.security;
 
 import dev.quorate.api.platform.DurationText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

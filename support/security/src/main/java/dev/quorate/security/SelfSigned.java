@@ -4,7 +4,7 @@ package dev.quorate.security;
 import dev.quorate.api.security.CertificateHosts;
 import dev.quorate.api.security.TlsFiles;
 import dev.quorate.files.DurableFiles;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.channels.Channels;

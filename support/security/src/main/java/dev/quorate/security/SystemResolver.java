@@ -2,7 +2,7 @@
 package dev.quorate.security;
 
 import dev.quorate.api.security.CertificateHosts;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;

@@ -38,7 +38,7 @@ class ModuleDescriptorTest {
             "dev.quorate.api.text",
             "dev.quorate.api.url",
             "dev.quorate.files",
-            "dev.quorate.log",
+            "dev.quorate.logging",
             "dev.quorate.recipe",
             "dev.quorate.spi");
 

@@ -10,7 +10,7 @@ import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.AddressText;
 import dev.quorate.api.transport.ClientEvents;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.transport.grpc.call.CallGuard;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

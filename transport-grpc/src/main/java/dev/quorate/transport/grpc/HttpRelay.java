@@ -3,7 +3,7 @@ package dev.quorate.transport.grpc;
 
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.transport.HttpEndpoint;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.transport.grpc.call.CallGuard;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;

@@ -5,7 +5,7 @@ import dev.quorate.api.memory.RequestMemory;
 import dev.quorate.api.text.AddressText;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.ClientEvents;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.transport.grpc.call.CallGuard;
 import dev.quorate.transport.grpc.call.ConnectionCaller;
 import io.grpc.Attributes;

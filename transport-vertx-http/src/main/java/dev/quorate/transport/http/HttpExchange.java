@@ -5,7 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.Caller;
 import dev.quorate.api.memory.Outbox;
 import dev.quorate.api.memory.Outboxes;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.Page;
 import dev.quorate.transport.http.route.Reply;

@@ -2,7 +2,7 @@
 package dev.quorate.transport.http;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

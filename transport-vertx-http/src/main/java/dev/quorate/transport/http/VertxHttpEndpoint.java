@@ -11,7 +11,7 @@ import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.HttpEndpoint;
 import dev.quorate.api.transport.HttpSettings;
 import dev.quorate.api.transport.ListenerSettings;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.transport.http.console.ConsoleRoutes;
 import dev.quorate.transport.http.gateway.GatewayRoutes;
 import dev.quorate.transport.http.route.RouteSet;

@@ -11,7 +11,7 @@ import dev.quorate.api.problem.Problem;
 import dev.quorate.api.security.Tls;
 import dev.quorate.api.transport.MetricsEndpoint;
 import dev.quorate.api.url.MemberUrl;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.transport.http.route.RouteSet;
 import dev.quorate.transport.http.route.Router;
 import dev.quorate.transport.http.socket.SocketTransport;

@@ -9,7 +9,7 @@ import dev.quorate.api.memory.MemoryShare;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.client.RemoteServices;
 import dev.quorate.client.RemoteSettings;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.proxy.service.Upstream;
 import java.time.Duration;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.quorate.api.model.CompareTarget;
 import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.namespace.Namespace;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -10,7 +10,7 @@ import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

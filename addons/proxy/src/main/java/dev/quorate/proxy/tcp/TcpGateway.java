@@ -5,7 +5,7 @@ import dev.quorate.api.discovery.ServiceEndpoint;
 import dev.quorate.api.platform.DurationText;
 import dev.quorate.api.platform.TcpKeepAlive;
 import dev.quorate.api.text.AddressText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.transport.grpc.socket.KeepAliveOptions;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;

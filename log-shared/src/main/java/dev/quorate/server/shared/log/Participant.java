@@ -6,7 +6,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.Consensus.DropReason;
 import dev.quorate.raft.spi.ConsensusListener;
 import dev.quorate.raft.spi.ConsensusStatus;

@@ -4,7 +4,7 @@ package dev.quorate.server.shared.log;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.shared.loop.Loop;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,7 +2,7 @@
 package dev.quorate.server.shared.log;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.Random;
 import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLog.Catalog;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.config.text;
 
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.Declarations;
 import dev.quorate.server.config.FeatureGate;

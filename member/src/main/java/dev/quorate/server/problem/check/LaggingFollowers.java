@@ -4,7 +4,7 @@ package dev.quorate.server.problem.check;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.server.problem.ProblemList;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import dev.quorate.api.problem.QuotaReport.Rule;
 import dev.quorate.api.problem.QuotaReport.Usage;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.text.ReadLimit;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.quota.QuotaRules;
 import dev.quorate.quota.RulesParser;
 import dev.quorate.server.apply.PrefixQuotas;

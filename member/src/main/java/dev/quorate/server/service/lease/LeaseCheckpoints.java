@@ -6,7 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.lease.Lessor;
 import dev.quorate.lease.Renewal;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.ServerVersion;
 import dev.quorate.membership.VersionDecision;

@@ -7,7 +7,7 @@ import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.files.DurableFiles;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.server.timeline.Ancestry;
 import dev.quorate.server.timeline.Lineage;

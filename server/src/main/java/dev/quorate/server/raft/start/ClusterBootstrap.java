@@ -2,7 +2,7 @@
 package dev.quorate.server.raft.start;
 
 import dev.quorate.api.model.Member;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.ConfChange;

@@ -4,7 +4,7 @@ package dev.quorate.server.raft.start;
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.EntryType;

@@ -3,7 +3,7 @@ package dev.quorate.server.raft.start;
 
 import dev.quorate.api.model.EtcdVersion;
 import dev.quorate.api.platform.Adapters;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.PeerIdentity;
 import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerSettings;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.raft.start;
 
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.node.RaftNode;
 import dev.quorate.raft.node.StoredLog;

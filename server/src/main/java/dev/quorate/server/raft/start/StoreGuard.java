@@ -5,7 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.problem.Problem;
 import dev.quorate.api.problem.ProblemCode;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.MemberIds;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.spi.PeerCallException;

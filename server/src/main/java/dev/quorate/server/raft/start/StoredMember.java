@@ -9,7 +9,7 @@ import dev.quorate.api.storage.EngineContext;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.membership.Membership;
 import dev.quorate.mvcc.IndexFile;
 import dev.quorate.raft.log.MemoryLog;

@@ -3,7 +3,7 @@ package dev.quorate.transport.peer;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.raft.spi.PeerCalls.Handler;

@@ -3,8 +3,8 @@ package dev.quorate.transport.peer;
 
 import dev.quorate.api.text.AddressText;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
-import dev.quorate.log.Repeats;
+import dev.quorate.logging.Logs;
+import dev.quorate.logging.Repeats;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.peer;
 
-import dev.quorate.log.Logs;
-import dev.quorate.log.Repeats;
+import dev.quorate.logging.Logs;
+import dev.quorate.logging.Repeats;
 import dev.quorate.raft.spi.PeerIdentity;
 import java.util.Optional;
 import org.apiguardian.api.API;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.peer;
 
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

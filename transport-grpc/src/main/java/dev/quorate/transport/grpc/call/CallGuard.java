@@ -3,7 +3,7 @@ package dev.quorate.transport.grpc.call;
 
 import dev.quorate.api.platform.FaultHandler;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;

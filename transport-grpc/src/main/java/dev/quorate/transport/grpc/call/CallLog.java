@@ -3,7 +3,7 @@ package dev.quorate.transport.grpc.call;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.transport.CallMonitoring;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.wire.rpc.CallStats;
 import io.grpc.ServerCall;
 import java.util.Map;

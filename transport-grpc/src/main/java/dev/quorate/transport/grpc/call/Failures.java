@@ -4,7 +4,7 @@ package dev.quorate.transport.grpc.call;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;

@@ -3,7 +3,7 @@ package dev.quorate.transport.grpc.call;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Health;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;

@@ -2,7 +2,7 @@
 package dev.quorate.transport.grpc.peer;
 
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.LocalIdentity;
 import io.grpc.Metadata;

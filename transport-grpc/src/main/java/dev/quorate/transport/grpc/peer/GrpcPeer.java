@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc.peer;
 
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.MessageType;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.ClockDriftCheck;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.transport.grpc.peer;
 
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.transport.peer.CallHandlers;
 import dev.quorate.transport.peer.SnapshotThreads;

@@ -15,7 +15,7 @@ import dev.quorate.api.rpc.ElectionMethods;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.transport.CallMonitoring;
 import dev.quorate.api.transport.CallTracer;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.transport.http.route.Body;
 import dev.quorate.transport.http.route.HttpRequest;
 import dev.quorate.transport.http.route.Page;

@@ -6,7 +6,7 @@ import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.transport.http.route.Page;
 import java.io.IOException;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@ package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.IncomingSnapshots;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.PeerSockets;

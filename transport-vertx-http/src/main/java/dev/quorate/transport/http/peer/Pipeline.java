@@ -3,7 +3,7 @@ package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.MessageBytes;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.LocalIdentity;

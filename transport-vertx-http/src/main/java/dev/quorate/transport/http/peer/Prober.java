@@ -2,7 +2,7 @@
 package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.ClockDriftCheck;

@@ -3,7 +3,7 @@ package dev.quorate.transport.http.peer;
 
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.text.FailureText;
-import dev.quorate.log.Logs;
+import dev.quorate.logging.Logs;
 import dev.quorate.raft.spi.PeerUrl;
 import dev.quorate.transport.peer.LocalIdentity;
 import io.vertx.core.Promise;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.log;
+package dev.quorate.logging;
 
 import dev.quorate.api.text.JsonWriter;
 import java.util.List;

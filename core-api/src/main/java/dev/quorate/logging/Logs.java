@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package dev.quorate.log;
+package dev.quorate.logging;
 
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
