@@ -10,8 +10,8 @@ module dev.quorate.log.shared {
     requires static transitive org.apiguardian.api;
     requires static transitive org.jspecify;
 
-    exports dev.quorate.server.shared to
+    exports dev.quorate.log.shared to
             dev.quorate.server;
-    exports dev.quorate.server.shared.log to
+    exports dev.quorate.log.shared.log to
             dev.quorate.server;
 }

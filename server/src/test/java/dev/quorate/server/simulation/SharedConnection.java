@@ -5,10 +5,10 @@ import static dev.quorate.server.simulation.SharedSimulation.MILLI;
 import static dev.quorate.server.simulation.SharedSimulation.SECOND;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.log.shared.log.Fields;
 import dev.quorate.raft.spi.FakeDatabase;
 import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLogException;
-import dev.quorate.server.shared.log.Fields;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -5,11 +5,11 @@ import static dev.quorate.server.simulation.SharedSimulation.SECOND;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.problem.ProblemCode;
+import dev.quorate.log.shared.log.Fields;
 import dev.quorate.raft.spi.FakeDatabase.Tables;
 import dev.quorate.raft.spi.SharedLog.Position;
 import dev.quorate.raft.spi.SharedLog.Row;
 import dev.quorate.raft.spi.SharedLog.StoredSnapshot;
-import dev.quorate.server.shared.log.Fields;
 import java.util.List;
 import java.util.Objects;
 

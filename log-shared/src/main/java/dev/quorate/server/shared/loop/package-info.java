@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Runs the steps of a shared log one at a time, and retries its calls to the database. */
-@NullMarked
-package dev.quorate.server.shared.loop;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/**
- * A member whose log is in a database that several instances share. This package connects that log to the state, the
- * leases and the member list.
- */
-@NullMarked
-package dev.quorate.server.shared;
-
-import org.jspecify.annotations.NullMarked;
