@@ -46,7 +46,6 @@
             <id>server</id><goals><goal>generate-test</goal></goals>
             <configuration>
               <sourceDirectories combine.self="override">
-                <sourceDirectory>../../member/src/main/proto</sourceDirectory>
                 <sourceDirectory>../../server/src/main/proto</sourceDirectory>
               </sourceDirectories>
               <javaEnabled>false</javaEnabled>

@@ -39,11 +39,6 @@ module dev.quorate.member {
             dev.quorate.server;
     exports dev.quorate.server.service.lease to
             dev.quorate.log.shared;
-    exports dev.quorate.server.timeline to
-            dev.quorate.ctl,
-            dev.quorate.server;
-    exports dev.quorate.server.timeline.io to
-            dev.quorate.server;
     exports dev.quorate.server.transfer to
             dev.quorate.log.shared,
             dev.quorate.server;

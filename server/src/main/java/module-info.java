@@ -28,6 +28,8 @@ module dev.quorate.server {
             dev.quorate.ctl,
             dev.quorate.dist,
             dev.quorate.migrate;
+    exports dev.quorate.server.timeline to
+            dev.quorate.ctl;
 
     uses dev.quorate.api.discovery.ClusterDiscovery;
     uses dev.quorate.api.platform.Metrics;
