@@ -10,7 +10,7 @@
   <properties>
     <module.name>dev.quorate.member</module.name>
     <!-- SystemClock is the only class that reads the system clock. -->
-    <forbidden.excluded>dev/quorate/server/runtime/SystemClock.class</forbidden.excluded>
+    <forbidden.excluded>dev/quorate/member/runtime/SystemClock.class</forbidden.excluded>
   </properties>
 
   <dependencies>

@@ -14,32 +14,35 @@ module dev.quorate.member {
     exports dev.quorate.server.app;
     exports dev.quorate.server.config;
     exports dev.quorate.server.config.text;
-    exports dev.quorate.server.access to
+    exports dev.quorate.member.access to
             dev.quorate.server;
-    exports dev.quorate.server.apply to
+    exports dev.quorate.member.app to
             dev.quorate.log.shared,
             dev.quorate.server;
-    exports dev.quorate.server.corruption to
-            dev.quorate.server;
-    exports dev.quorate.server.digest to
+    exports dev.quorate.member.apply to
             dev.quorate.log.shared,
             dev.quorate.server;
-    exports dev.quorate.server.problem to
+    exports dev.quorate.member.corruption to
+            dev.quorate.server;
+    exports dev.quorate.member.digest to
             dev.quorate.log.shared,
             dev.quorate.server;
-    exports dev.quorate.server.problem.check to
-            dev.quorate.server;
-    exports dev.quorate.server.replication to
+    exports dev.quorate.member.problem to
             dev.quorate.log.shared,
             dev.quorate.server;
-    exports dev.quorate.server.runtime to
+    exports dev.quorate.member.problem.check to
+            dev.quorate.server;
+    exports dev.quorate.member.replication to
             dev.quorate.log.shared,
             dev.quorate.server;
-    exports dev.quorate.server.service to
+    exports dev.quorate.member.runtime to
+            dev.quorate.log.shared,
             dev.quorate.server;
-    exports dev.quorate.server.service.lease to
+    exports dev.quorate.member.service to
+            dev.quorate.server;
+    exports dev.quorate.member.service.lease to
             dev.quorate.log.shared;
-    exports dev.quorate.server.transfer to
+    exports dev.quorate.member.transfer to
             dev.quorate.log.shared,
             dev.quorate.server;
 }

@@ -4,10 +4,10 @@ package dev.quorate.log.shared;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.log.shared.log.Fields;
 import dev.quorate.log.shared.log.Replica.Fate;
+import dev.quorate.member.apply.MemberState;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.mvcc.MvccWriter;
 import dev.quorate.schema.CommandContext;
-import dev.quorate.server.apply.MemberState;
 
 /**
  * Moves the revision past those of a history that the database may have lost. A jump only skips revisions, and a raise

@@ -5,13 +5,13 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.log.shared.log.Fields;
 import dev.quorate.log.shared.log.LogCommand;
+import dev.quorate.member.apply.MemberState;
+import dev.quorate.member.replication.AppliedWithFailureException;
 import dev.quorate.membership.MembershipChange;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandContext;
 import dev.quorate.schema.CommandStage;
 import dev.quorate.schema.MemberRecords;
-import dev.quorate.server.apply.MemberState;
-import dev.quorate.server.replication.AppliedWithFailureException;
 
 /** Applies the {@linkplain LogCommand commands of a shared log}, and passes all other commands on. */
 record LogCommandApplier(

@@ -6,8 +6,8 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.lease.LeaseTime;
 import dev.quorate.lease.Lessor;
 import dev.quorate.log.shared.log.LogCommand;
-import dev.quorate.server.replication.Replication;
-import dev.quorate.server.service.lease.LeaseKeeping;
+import dev.quorate.member.replication.Replication;
+import dev.quorate.member.service.lease.LeaseKeeping;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

@@ -3,12 +3,12 @@ package dev.quorate.server.audit;
 
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.member.runtime.Audit;
+import dev.quorate.member.runtime.OpenParts;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.feature.FeatureHost;
 import dev.quorate.server.feature.MemberFeature;
-import dev.quorate.server.runtime.Audit;
-import dev.quorate.server.runtime.OpenParts;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;

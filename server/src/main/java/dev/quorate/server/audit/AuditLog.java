@@ -12,7 +12,7 @@ import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.rpc.WatchMethods;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.logging.Logs;
-import dev.quorate.server.runtime.Audit;
+import dev.quorate.member.runtime.Audit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -4,12 +4,13 @@ package dev.quorate.server.autopilot;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.FaultHandler;
+import dev.quorate.member.app.RestartException;
+import dev.quorate.member.replication.Replication;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.spi.Consensus;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.server.app.MemberRemovedException;
-import dev.quorate.server.app.RestartException;
 import dev.quorate.server.autopilot.decision.IntactCopy;
 import dev.quorate.server.autopilot.decision.JoinDecision;
 import dev.quorate.server.autopilot.decision.RecoveryDecision;
@@ -22,7 +23,6 @@ import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.datadir.RecoverRequests.Request;
 import dev.quorate.server.datadir.RecoverRequests.State;
-import dev.quorate.server.replication.Replication;
 import dev.quorate.server.timeline.Position;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +46,7 @@ final class MemberAutopilot {
     private final Notices notices;
     private final Autopilot.Ports ports;
     private final Instance own;
-    private final dev.quorate.server.app.Member member;
+    private final dev.quorate.member.app.Member member;
     private final Membership membership;
     private final Peers peers;
     private final FaultHandler faults;
@@ -62,7 +62,7 @@ final class MemberAutopilot {
     private int leaderlessTicks;
     private boolean asking;
 
-    MemberAutopilot(Autopilot.Parts parts, dev.quorate.server.app.Member member, Peers peers, FaultHandler faults) {
+    MemberAutopilot(Autopilot.Parts parts, dev.quorate.member.app.Member member, Peers peers, FaultHandler faults) {
         self = parts.self();
         copies = parts.copies();
         seeds = parts.calls();

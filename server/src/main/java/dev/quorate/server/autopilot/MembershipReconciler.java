@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.logging.Logs;
+import dev.quorate.member.replication.Replication;
 import dev.quorate.membership.AutopilotDecision;
 import dev.quorate.membership.AutopilotDecision.Action;
 import dev.quorate.membership.MembershipChange;
@@ -19,7 +20,6 @@ import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.feature.Actions;
-import dev.quorate.server.replication.Replication;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +45,7 @@ final class MembershipReconciler {
     private final Executor timer;
     private final LocalInstance self;
     private final Actions actions;
-    private final dev.quorate.server.app.Member member;
+    private final dev.quorate.member.app.Member member;
     private final Replication replication;
 
     // Guarded by this.
@@ -69,7 +69,7 @@ final class MembershipReconciler {
             SeedCalls seeds,
             Notices notices,
             Autopilot.Ports ports,
-            dev.quorate.server.app.Member member) {
+            dev.quorate.member.app.Member member) {
         this.self = self;
         this.seeds = seeds;
         this.notices = notices;

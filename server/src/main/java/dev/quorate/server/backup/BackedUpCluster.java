@@ -2,8 +2,8 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.inbound.SnapshotStream;
+import dev.quorate.member.digest.Verdict;
 import dev.quorate.server.backup.state.BackupOwner;
-import dev.quorate.server.digest.Verdict;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.io.TimelineExchange;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.files.DurableFiles;
 import dev.quorate.logging.Logs;
-import dev.quorate.server.app.Member;
+import dev.quorate.member.app.Member;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;

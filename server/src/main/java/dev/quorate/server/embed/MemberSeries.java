@@ -3,6 +3,8 @@ package dev.quorate.server.embed;
 
 import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.member.runtime.StartWaits;
+import dev.quorate.member.runtime.SystemClock;
 import dev.quorate.raft.spi.LogDatabase;
 import dev.quorate.server.autopilot.InstanceFolder;
 import dev.quorate.server.boot.BootException;
@@ -11,8 +13,6 @@ import dev.quorate.server.boot.RunningMember;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.datadir.DataDir;
-import dev.quorate.server.runtime.StartWaits;
-import dev.quorate.server.runtime.SystemClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package dev.quorate.server.embed;
 
 import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.text.FailureText;
+import dev.quorate.member.app.RestartException;
 import dev.quorate.server.app.MemberRemovedException;
-import dev.quorate.server.app.RestartException;
 import dev.quorate.server.space.DiskFullException;
 import java.io.IOException;
 import java.io.SyncFailedException;

@@ -3,7 +3,7 @@ package dev.quorate.server.feature;
 
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.logging.Logs;
-import dev.quorate.server.runtime.Audit;
+import dev.quorate.member.runtime.Audit;
 import java.util.Locale;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;

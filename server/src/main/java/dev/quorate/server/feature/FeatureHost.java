@@ -4,10 +4,10 @@ package dev.quorate.server.feature;
 import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
-import dev.quorate.server.problem.ProblemList;
-import dev.quorate.server.runtime.Audit;
-import dev.quorate.server.runtime.StartWaits;
-import dev.quorate.server.runtime.Threads;
+import dev.quorate.member.problem.ProblemList;
+import dev.quorate.member.runtime.Audit;
+import dev.quorate.member.runtime.StartWaits;
+import dev.quorate.member.runtime.Threads;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 

@@ -2,11 +2,11 @@
 package dev.quorate.server.feature;
 
 import dev.quorate.api.model.Member;
+import dev.quorate.member.problem.ProblemList;
+import dev.quorate.member.runtime.Audit;
+import dev.quorate.member.runtime.Environment;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.datadir.Volume;
-import dev.quorate.server.problem.ProblemList;
-import dev.quorate.server.runtime.Audit;
-import dev.quorate.server.runtime.Environment;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -98,5 +98,5 @@ public interface MemberFeature extends AutoCloseable {
     record KnownCluster(long memberId, long clusterId, List<Member> founders, List<Member> members) {}
 
     /** The parts of a member whose log is in a database. */
-    record StartingInstance(dev.quorate.server.app.Member member, Environment environment, Volume volume) {}
+    record StartingInstance(dev.quorate.member.app.Member member, Environment environment, Volume volume) {}
 }

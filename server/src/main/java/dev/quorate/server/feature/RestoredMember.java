@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.feature;
 
-import dev.quorate.server.app.Member;
+import dev.quorate.member.app.Member;
 import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.raft.MemberAssembly;
 import dev.quorate.server.timeline.io.TimelineExchange;

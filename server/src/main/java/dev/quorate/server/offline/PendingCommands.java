@@ -3,14 +3,14 @@ package dev.quorate.server.offline;
 
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.member.app.LogReplay;
+import dev.quorate.member.runtime.Threads;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.schema.AuthCommand;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.Commands;
-import dev.quorate.server.app.LogReplay;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.runtime.Threads;
 import java.util.List;
 
 /** Applies the commands that a stopped member has in its log but not in its store, as its next start would. */

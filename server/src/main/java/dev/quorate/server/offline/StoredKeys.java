@@ -3,9 +3,9 @@ package dev.quorate.server.offline;
 
 import dev.quorate.api.model.HashKvResponse;
 import dev.quorate.api.snapshot.SnapshotFile;
+import dev.quorate.member.transfer.VerifiedSnapshots;
 import dev.quorate.mvcc.LeaseAttachments;
 import dev.quorate.mvcc.MvccStore;
-import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.apiguardian.api.API;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.offline;
 
+import dev.quorate.member.digest.ComparisonRecord;
+import dev.quorate.member.digest.Quarantine;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.DifferencesFile;
-import dev.quorate.server.digest.ComparisonRecord;
-import dev.quorate.server.digest.Quarantine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apiguardian.api.API;

@@ -3,8 +3,8 @@ package dev.quorate.server.raft;
 
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.member.problem.check.SlowSyncs;
 import dev.quorate.raft.log.Wal;
-import dev.quorate.server.problem.check.SlowSyncs;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apiguardian.api.API;
 

@@ -2,8 +2,8 @@
 package dev.quorate.server.raft;
 
 import dev.quorate.api.platform.Metrics;
+import dev.quorate.member.problem.check.PeerProblems;
 import dev.quorate.raft.spi.PeerObserver;
-import dev.quorate.server.problem.check.PeerProblems;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;

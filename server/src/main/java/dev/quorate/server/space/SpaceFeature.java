@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.space;
 
+import dev.quorate.member.runtime.Environment;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.feature.Actions;
 import dev.quorate.server.feature.FeatureHost;
 import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.feature.RestoredMember;
 import dev.quorate.server.raft.MemberAssembly;
-import dev.quorate.server.runtime.Environment;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.startup;
 
-import dev.quorate.server.app.Member;
-import dev.quorate.server.runtime.LogKind;
+import dev.quorate.member.app.Member;
+import dev.quorate.member.runtime.LogKind;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;

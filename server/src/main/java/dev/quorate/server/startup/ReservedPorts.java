@@ -3,8 +3,8 @@ package dev.quorate.server.startup;
 
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.url.MemberUrl;
+import dev.quorate.member.runtime.OpenParts;
 import dev.quorate.server.boot.BootException;
-import dev.quorate.server.runtime.OpenParts;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;

@@ -2,15 +2,15 @@
 package dev.quorate.server.startup;
 
 import dev.quorate.api.storage.EngineContext;
+import dev.quorate.member.app.Member;
+import dev.quorate.member.runtime.Environment;
+import dev.quorate.member.runtime.OpenParts;
+import dev.quorate.member.runtime.StartSteps;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.raft.spi.Random;
-import dev.quorate.server.app.Member;
 import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.feature.FeatureHost;
 import dev.quorate.server.feature.MemberFeature;
-import dev.quorate.server.runtime.Environment;
-import dev.quorate.server.runtime.OpenParts;
-import dev.quorate.server.runtime.StartSteps;
 import java.util.List;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;

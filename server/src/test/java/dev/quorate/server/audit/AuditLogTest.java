@@ -13,7 +13,7 @@ import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.rpc.AuthMethods;
 import dev.quorate.api.rpc.KvMethods;
-import dev.quorate.server.runtime.CountedMetrics;
+import dev.quorate.member.runtime.CountedMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

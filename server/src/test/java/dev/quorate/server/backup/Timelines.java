@@ -2,12 +2,12 @@
 package dev.quorate.server.backup;
 
 import dev.quorate.api.snapshot.SnapshotFormat;
+import dev.quorate.member.runtime.SystemClock;
 import dev.quorate.raft.spi.LogReader;
 import dev.quorate.server.backup.segment.LogMark;
 import dev.quorate.server.backup.segment.LogSource;
 import dev.quorate.server.backup.state.BackupOwner;
 import dev.quorate.server.backup.state.TimelineSelection;
-import dev.quorate.server.runtime.SystemClock;
 import dev.quorate.server.timeline.Ancestry;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;

@@ -3,9 +3,9 @@ package dev.quorate.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.server.problem.check.PeerProblems;
-import dev.quorate.server.runtime.CountedMetrics;
-import dev.quorate.server.runtime.SystemClock;
+import dev.quorate.member.problem.check.PeerProblems;
+import dev.quorate.member.runtime.CountedMetrics;
+import dev.quorate.member.runtime.SystemClock;
 import org.junit.jupiter.api.Test;
 
 /** Metrics of the peer transport, with etcd's names and labels. */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.simulation;
 
+import dev.quorate.member.transfer.OutgoingSnapshot;
 import dev.quorate.raft.spi.Message;
 import dev.quorate.raft.spi.PeerTransport.SnapshotState;
-import dev.quorate.server.transfer.OutgoingSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;

@@ -9,7 +9,7 @@ import dev.quorate.api.snapshot.SnapshotImage;
 import dev.quorate.api.storage.Bucket;
 import dev.quorate.api.storage.StorageReader;
 import dev.quorate.api.storage.StorageReader.Cursor;
-import dev.quorate.server.transfer.VerifiedSnapshots;
+import dev.quorate.member.transfer.VerifiedSnapshots;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.simulation;
 
+import dev.quorate.member.runtime.MemberSettings;
 import dev.quorate.raft.node.LogLimits;
 import dev.quorate.server.config.FeatureGate;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.runtime.MemberSettings;
 import java.time.Duration;
 import java.util.List;
 

@@ -2,9 +2,9 @@
 package dev.quorate.server.simulation;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.member.digest.ComparisonRecord;
+import dev.quorate.member.digest.WriteComparison;
 import dev.quorate.raft.spi.Entry;
-import dev.quorate.server.digest.ComparisonRecord;
-import dev.quorate.server.digest.WriteComparison;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;

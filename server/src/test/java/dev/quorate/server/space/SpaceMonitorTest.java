@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.space;
 
-import static dev.quorate.server.app.TestMember.learner;
-import static dev.quorate.server.app.TestMember.voter;
+import static dev.quorate.member.app.TestMember.learner;
+import static dev.quorate.member.app.TestMember.voter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,15 +15,15 @@ import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.waiting.Conditions;
+import dev.quorate.member.app.LogReplay;
+import dev.quorate.member.app.TestMember;
+import dev.quorate.member.runtime.Environment;
+import dev.quorate.member.runtime.SystemClock;
 import dev.quorate.schema.Command;
 import dev.quorate.schema.CommandHeader;
 import dev.quorate.schema.Commands;
-import dev.quorate.server.app.LogReplay;
-import dev.quorate.server.app.TestMember;
 import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.feature.Actions;
-import dev.quorate.server.runtime.Environment;
-import dev.quorate.server.runtime.SystemClock;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

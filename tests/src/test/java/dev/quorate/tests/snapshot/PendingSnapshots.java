@@ -2,8 +2,8 @@
 package dev.quorate.tests.snapshot;
 
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.member.transfer.ReceivedSnapshots;
 import dev.quorate.raft.spi.Snapshot;
-import dev.quorate.server.transfer.ReceivedSnapshots;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -4,7 +4,7 @@ package dev.quorate.log.shared.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.log.shared.loop.Loop;
-import dev.quorate.server.runtime.SystemClock;
+import dev.quorate.member.runtime.SystemClock;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package dev.quorate.log.shared.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.server.runtime.SystemClock;
+import dev.quorate.member.runtime.SystemClock;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@
 package dev.quorate.server.autopilot.decision;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.member.digest.ComparisonRecord;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.autopilot.state.Instance.Stage;
@@ -9,7 +10,6 @@ import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.autopilot.state.Report;
 import dev.quorate.server.autopilot.state.Survey;
 import dev.quorate.server.config.InitialCluster;
-import dev.quorate.server.digest.ComparisonRecord;
 import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.timeline.Position;
 import java.util.HashSet;

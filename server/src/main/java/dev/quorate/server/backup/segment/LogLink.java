@@ -2,8 +2,8 @@
 package dev.quorate.server.backup.segment;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.member.transfer.VerifiedSnapshots;
 import dev.quorate.raft.spi.Entry;
-import dev.quorate.server.transfer.VerifiedSnapshots;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import org.apiguardian.api.API;

@@ -2,7 +2,7 @@
 package dev.quorate.server.backup.store;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.server.transfer.VerifiedSnapshots;
+import dev.quorate.member.transfer.VerifiedSnapshots;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.raft.start;
 
+import dev.quorate.member.app.Member;
+import dev.quorate.member.problem.check.MemberProblems;
+import dev.quorate.member.runtime.OpenParts;
 import dev.quorate.raft.node.LogLimits;
 import dev.quorate.raft.node.RaftNode;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.RaftLog;
-import dev.quorate.server.app.Member;
 import dev.quorate.server.config.FeatureGate;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
@@ -15,10 +17,8 @@ import dev.quorate.server.datadir.DifferencesFile;
 import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.feature.RestoredMember;
-import dev.quorate.server.problem.check.MemberProblems;
 import dev.quorate.server.raft.MemberAssembly;
 import dev.quorate.server.raft.RaftBootstrap;
-import dev.quorate.server.runtime.OpenParts;
 import dev.quorate.server.startup.StartupHost;
 import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.io.TimelineExchange;

@@ -8,6 +8,12 @@ import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.platform.Clock;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.logging.Logs;
+import dev.quorate.member.apply.OldEtcd;
+import dev.quorate.member.corruption.InitialCheck;
+import dev.quorate.member.corruption.MemberHashes;
+import dev.quorate.member.corruption.PeerHash;
+import dev.quorate.member.runtime.StartWaits;
+import dev.quorate.member.runtime.SystemClock;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.ServerVersion;
 import dev.quorate.raft.spi.PeerCallNames;
@@ -18,14 +24,8 @@ import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.schema.HashRecord;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.VersionsRecord;
-import dev.quorate.server.apply.OldEtcd;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.corruption.InitialCheck;
-import dev.quorate.server.corruption.MemberHashes;
-import dev.quorate.server.corruption.PeerHash;
-import dev.quorate.server.runtime.StartWaits;
-import dev.quorate.server.runtime.SystemClock;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -281,7 +281,7 @@ final class RemoteMembers {
      *
      * @throws BootException if they differ
      */
-    void checkHashes(StoredMember stored, dev.quorate.server.app.Member restored) {
+    void checkHashes(StoredMember stored, dev.quorate.member.app.Member restored) {
         RestoredHashes hashes = new RestoredHashes(stored, restored);
         if (!new InitialCheck(hashes).run().join()) {
             throw new BootException(
@@ -293,9 +293,9 @@ final class RemoteMembers {
     private final class RestoredHashes implements MemberHashes {
         private final ClusterBootstrap.Identity identity;
         private final List<Member> peers;
-        private final dev.quorate.server.app.Member restored;
+        private final dev.quorate.member.app.Member restored;
 
-        RestoredHashes(StoredMember stored, dev.quorate.server.app.Member restored) {
+        RestoredHashes(StoredMember stored, dev.quorate.member.app.Member restored) {
             this.identity = stored.identity();
             this.peers = stored.initialPeers(Membership.restore(stored.engine()).members());
             this.restored = restored;

@@ -2,20 +2,20 @@
 package dev.quorate.server.raft.start;
 
 import dev.quorate.logging.Logs;
+import dev.quorate.member.app.Member;
+import dev.quorate.member.runtime.LogKind;
+import dev.quorate.member.runtime.MemberSettings;
 import dev.quorate.membership.Membership;
 import dev.quorate.raft.node.RaftNode;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.raft.spi.RaftLog;
-import dev.quorate.server.app.Member;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.feature.MemberFeature.KnownCluster;
 import dev.quorate.server.feature.RestoredMember;
 import dev.quorate.server.raft.MemberAssembly;
 import dev.quorate.server.raft.RaftBootstrap;
-import dev.quorate.server.runtime.LogKind;
-import dev.quorate.server.runtime.MemberSettings;
 import dev.quorate.server.startup.LogStartup;
 import java.io.IOException;
 import java.util.List;

@@ -10,6 +10,11 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageEngineProvider;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.logging.Logs;
+import dev.quorate.member.digest.ComparisonRecord;
+import dev.quorate.member.digest.Quarantine;
+import dev.quorate.member.runtime.OpenParts;
+import dev.quorate.member.transfer.ReceivedSnapshots;
+import dev.quorate.member.transfer.StoreReplacement;
 import dev.quorate.membership.Membership;
 import dev.quorate.mvcc.IndexFile;
 import dev.quorate.raft.log.MemoryLog;
@@ -29,16 +34,11 @@ import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.MemberRows;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.datadir.Volume;
-import dev.quorate.server.digest.ComparisonRecord;
-import dev.quorate.server.digest.Quarantine;
 import dev.quorate.server.raft.RaftBootstrap;
 import dev.quorate.server.raft.SurvivorLog;
-import dev.quorate.server.runtime.OpenParts;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.io.TimelineFile;
-import dev.quorate.server.transfer.ReceivedSnapshots;
-import dev.quorate.server.transfer.StoreReplacement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -315,7 +315,7 @@ record StoredMember(
     }
 
     /** Opens the log, or creates it. */
-    RaftLog openLog(dev.quorate.server.app.Member member, long segmentBytes, Wal.Observer observer) {
+    RaftLog openLog(dev.quorate.member.app.Member member, long segmentBytes, Wal.Observer observer) {
         if (dataDir == null) {
             return new MemoryLog();
         }

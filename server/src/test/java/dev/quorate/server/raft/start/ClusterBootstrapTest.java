@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Adapters;
+import dev.quorate.member.runtime.StartWaits;
 import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.server.boot.BootException;
@@ -13,7 +14,6 @@ import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.runtime.StartWaits;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

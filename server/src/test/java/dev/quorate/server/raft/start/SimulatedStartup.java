@@ -2,11 +2,11 @@
 package dev.quorate.server.raft.start;
 
 import dev.quorate.api.storage.StorageEngine;
+import dev.quorate.member.app.Member;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.node.RaftNode;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.RaftLog;
-import dev.quorate.server.app.Member;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.Volume;
