@@ -18,11 +18,11 @@ module dev.quorate.server {
     exports dev.quorate.server.offline to
             dev.quorate.ctl,
             dev.quorate.migrate;
-    exports dev.quorate.server.backup to
+    exports dev.quorate.server.feature.backup to
             dev.quorate.ctl;
-    exports dev.quorate.server.backup.segment to
+    exports dev.quorate.server.feature.backup.segment to
             dev.quorate.ctl;
-    exports dev.quorate.server.backup.store to
+    exports dev.quorate.server.feature.backup.store to
             dev.quorate.ctl;
     exports dev.quorate.server.datadir to
             dev.quorate.ctl,

@@ -2,18 +2,18 @@
 package dev.quorate.server.boot;
 
 import dev.quorate.api.platform.Adapters;
-import dev.quorate.server.audit.AuditFeature;
-import dev.quorate.server.autopilot.AutopilotFeature;
-import dev.quorate.server.autopilot.InstanceFolder;
-import dev.quorate.server.backup.BackupFeature;
-import dev.quorate.server.backup.BackupLocations;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.feature.MemberFeature;
-import dev.quorate.server.space.HistoryLimit;
-import dev.quorate.server.space.SpaceFeature;
+import dev.quorate.server.feature.audit.AuditFeature;
+import dev.quorate.server.feature.autopilot.AutopilotFeature;
+import dev.quorate.server.feature.autopilot.InstanceFolder;
+import dev.quorate.server.feature.backup.BackupFeature;
+import dev.quorate.server.feature.backup.BackupLocations;
+import dev.quorate.server.feature.space.HistoryLimit;
+import dev.quorate.server.feature.space.SpaceFeature;
 import dev.quorate.server.timeline.Lineage;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -15,7 +15,7 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
-import dev.quorate.server.space.HistoryLimit;
+import dev.quorate.server.feature.space.HistoryLimit;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

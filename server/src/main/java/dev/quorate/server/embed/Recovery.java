@@ -5,7 +5,7 @@ import dev.quorate.api.storage.ChecksumException;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.member.app.RestartException;
 import dev.quorate.server.app.MemberRemovedException;
-import dev.quorate.server.space.DiskFullException;
+import dev.quorate.server.feature.space.DiskFullException;
 import java.io.IOException;
 import java.io.SyncFailedException;
 import java.net.BindException;

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
  */
 @API(status = API.Status.INTERNAL)
 public record Actions(Metrics metrics, @Nullable Audit audit) {
-    private static final Logger LOG = Logs.of("dev.quorate.server.autopilot.Actions");
+    private static final Logger LOG = Logs.of("dev.quorate.server.feature.autopilot.Actions");
 
     /** The values of the label {@code action}, in lower case. */
     public enum Kind {

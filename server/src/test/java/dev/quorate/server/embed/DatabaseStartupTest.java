@@ -14,7 +14,7 @@ import dev.quorate.raft.spi.SharedLogException;
 import dev.quorate.raft.spi.SharedLogException.Kind;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.text.TextSettings;
-import dev.quorate.server.space.SpaceFeature;
+import dev.quorate.server.feature.space.SpaceFeature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package dev.quorate.server.simulation;
 
 import static dev.quorate.server.simulation.AutopilotSimulation.ELECTION_MILLIS;
 
-import dev.quorate.server.backup.InitialSnapshots;
 import dev.quorate.server.datadir.RecoverRequests.Request;
+import dev.quorate.server.feature.backup.InitialSnapshots;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.api.model.Member;
 import dev.quorate.membership.MemberIds;
-import dev.quorate.server.autopilot.state.Instance;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.feature.autopilot.state.Instance;
 import dev.quorate.server.simulation.AutopilotSimulation.Kind;
 import dev.quorate.server.simulation.InstanceDirectory.Data;
 import dev.quorate.server.timeline.Lineage;

@@ -9,7 +9,7 @@ import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.raft.spi.PeerTransport;
-import dev.quorate.server.autopilot.state.Report;
+import dev.quorate.server.feature.autopilot.state.Report;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Comparator;

@@ -4,10 +4,10 @@ package dev.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.server.backup.BackupTimelines;
-import dev.quorate.server.backup.BackupTimelines.Span;
-import dev.quorate.server.backup.store.BackupStore;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.server.feature.backup.BackupTimelines;
+import dev.quorate.server.feature.backup.BackupTimelines.Span;
+import dev.quorate.server.feature.backup.store.BackupStore;
 import dev.quorate.server.offline.BackupFetch;
 import java.io.IOException;
 import java.nio.file.Files;

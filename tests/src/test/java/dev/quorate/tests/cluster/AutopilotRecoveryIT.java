@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.model.Member;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.server.autopilot.state.Instance;
-import dev.quorate.server.autopilot.state.Repair;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.server.feature.autopilot.state.Instance;
+import dev.quorate.server.feature.autopilot.state.Repair;
 import dev.quorate.server.offline.SnapshotRestore;
 import dev.quorate.server.timeline.Lineage;
 import dev.quorate.tests.datadir.FileTree;

@@ -12,9 +12,9 @@ import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.SnapshotResponse;
 import dev.quorate.api.waiting.Conditions;
-import dev.quorate.server.backup.BackupTimelines;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.server.feature.backup.BackupTimelines;
 import dev.quorate.server.offline.BackupFetch;
 import dev.quorate.server.offline.SnapshotRestore;
 import java.io.IOException;
@@ -43,7 +43,7 @@ class SharedBackupFolderTest {
     @TempDir
     Path folder;
 
-    private final Logger pruner = (Logger) LoggerFactory.getLogger("dev.quorate.server.backup.BackupPruner");
+    private final Logger pruner = (Logger) LoggerFactory.getLogger("dev.quorate.server.feature.backup.BackupPruner");
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @BeforeEach

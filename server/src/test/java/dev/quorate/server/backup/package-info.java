@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Tests of the scheduled backups. */
-@NullMarked
-package dev.quorate.server.backup;
-
-import org.jspecify.annotations.NullMarked;
