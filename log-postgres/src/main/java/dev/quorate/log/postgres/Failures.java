@@ -100,7 +100,11 @@ final class Failures {
             new Rule("QS005", Kind.UNUSABLE, "give the schema its former name again. Or " + UPGRADE),
             new Rule("QS006", Kind.UNUSABLE, UPGRADE),
             new Rule("QS008", Kind.REJECTED, UPGRADE),
-            new Rule("QS009", Kind.UNUSABLE, "if the URL leads to a former server, let it lead to the current one. If you have restored an earlier backup on purpose, keep this instance running, and " + UPGRADE),
+            new Rule(
+                    "QS009",
+                    Kind.UNUSABLE,
+                    "if the URL leads to a former server, let it lead to the current one. If you have restored an earlier backup on purpose, keep this instance running, and "
+                            + UPGRADE),
             new Rule("QW001", Kind.UNAVAILABLE, STANDBY),
             new Rule("QW00[23]|40", Kind.UNAVAILABLE, "a retry is enough, which an instance makes by itself"),
             new Rule("QW004", Kind.UNAVAILABLE, "remove the cause of this warning, such as a trigger or an extension"),

@@ -74,7 +74,8 @@ final class Tables {
     long open(Session session, long former) throws SQLException {
         long id = call(session, any -> false, layout -> session.query(schema.qualify(ID), row -> row.getLong(1)));
         if (former != 0 && id != former) {
-            throw KnownStore.lost("the schema holds another store: " + Long.toHexString(id) + " instead of " + Long.toHexString(former));
+            throw KnownStore.lost("the schema holds another store: " + Long.toHexString(id) + " instead of "
+                    + Long.toHexString(former));
         } else if (known.format == 1 && former != 0) {
             throw returnedToFormat1();
         } else if (known.format == 1) {
@@ -127,7 +128,8 @@ final class Tables {
             throw id == storeId
                     ? returnedToFormat1()
                     : new SQLException(
-                            schema.qualify("the schema \"quorate\" holds another store: ") + Long.toHexString(id) + " instead of " + Long.toHexString(storeId),
+                            schema.qualify("the schema \"quorate\" holds another store: ") + Long.toHexString(id)
+                                    + " instead of " + Long.toHexString(storeId),
                             "QS002");
         }
         known = found;

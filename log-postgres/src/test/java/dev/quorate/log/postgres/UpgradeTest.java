@@ -13,7 +13,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.log.postgres.TestPostgres.Database;
 import dev.quorate.raft.spi.SharedLog;
 import dev.quorate.raft.spi.SharedLog.Position;
-import dev.quorate.raft.spi.SharedLog.Tail;
 import dev.quorate.raft.spi.SharedLogException.Kind;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -80,7 +79,9 @@ class UpgradeTest {
         String before = database.sql(grants);
         SharedLog log = clients.of(database.as(role).url());
         Path dump = server.dump(database);
-        assertThat(failure(Kind.REJECTED, log.open())).contains("has format 1", "owner", "upgrade-2.sql").doesNotContain("CREATE");
+        assertThat(failure(Kind.REJECTED, log.open()))
+                .contains("has format 1", "owner", "upgrade-2.sql")
+                .doesNotContain("CREATE");
 
         server.psql(database.as("postgres"), UPGRADE.replace("\n", "\r\n"));
         assertThat(database.sql(grants)).isEqualTo(before);
@@ -114,8 +115,6 @@ class UpgradeTest {
         assertThat(await(append(log)).rows()).map(row -> row.data().length()).containsExactly(STAMPED);
     }
 
-
-
     /** Format 1 may be a server from before a move, which an instance recognizes only by its identity. */
     @Test
     void isRunByANewClientButByNoRunningOne() {
@@ -132,8 +131,11 @@ class UpgradeTest {
             assertThat(database.sql("SELECT format FROM quorate.store")).isEqualTo("1");
 
             assertThat(identity(clients.open(database))).isNotEqualTo(before);
-            assertThat(await(log.append(before, Position.ORIGIN, DATA, false)).appended()).isZero();
-            assertThat(await(append(log)).rows()).isNotEmpty().allMatch(row -> row.data().length() == STAMPED);
+            assertThat(await(log.append(before, Position.ORIGIN, DATA, false)).appended())
+                    .isZero();
+            assertThat(await(append(log)).rows())
+                    .isNotEmpty()
+                    .allMatch(row -> row.data().length() == STAMPED);
         }
     }
 

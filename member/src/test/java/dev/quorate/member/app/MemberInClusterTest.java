@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.member.app;
 
-import dev.quorate.server.app.MemberRemovedException;
 import static dev.quorate.member.app.TestMember.fails;
 import static dev.quorate.member.app.TestMember.get;
 import static dev.quorate.member.app.TestMember.learner;
@@ -17,6 +16,7 @@ import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.MemberProgress;
 import dev.quorate.raft.spi.PeerCallNames;
+import dev.quorate.server.app.MemberRemovedException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -41,6 +41,7 @@ class FeaturesOffTest {
         }
         assertThat(loaded)
                 .anyMatch(name -> name.endsWith(".Features"))
-                .noneMatch(name -> name.matches(".*\\.(server\\.feature\\.(audit|autopilot|backup)|log\\.shared)\\..*"));
+                .noneMatch(
+                        name -> name.matches(".*\\.(server\\.feature\\.(audit|autopilot|backup)|log\\.shared)\\..*"));
     }
 }

@@ -44,7 +44,9 @@ abstract class AutopilotInstances {
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "start"));
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
     private final List<Logger> loggers = Stream.of(
-                    "dev.quorate.server.feature.autopilot", "dev.quorate.server.feature.backup", RecoverFiles.class.getName())
+                    "dev.quorate.server.feature.autopilot",
+                    "dev.quorate.server.feature.backup",
+                    RecoverFiles.class.getName())
             .map(name -> (Logger) LoggerFactory.getLogger(name))
             .toList();
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {

@@ -160,7 +160,12 @@ class OldDataDirIT {
             offline("backup", "fetch", file.toString(), snapshot.toString());
         }
         if (Files.exists(snapshot)) {
-            offline("snapshot", "restore", "--bump-revision=0", snapshot.toString(), "--data-dir=" + work.resolve("data"));
+            offline(
+                    "snapshot",
+                    "restore",
+                    "--bump-revision=0",
+                    snapshot.toString(),
+                    "--data-dir=" + work.resolve("data"));
         }
         try (EmbeddedMember server = start()) {
             assertThat(etcdctl(server, ROOT, "endpoint", "hashkv", "-w", "json"))

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.datadir;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +18,7 @@ import dev.quorate.server.embed.EmbeddedMember;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.zip.GZIPInputStream;
@@ -40,7 +40,8 @@ class OldTablesIT {
                             .replace("#", role));
             var builder = EmbeddedMember.inMemory()
                     .database(PostgresDatabase.of(database.as(role).url()));
-            assertThatThrownBy(() -> builder.start(Duration.ofMinutes(1))).hasMessageContainingAll("has format 1", "upgrade-2.sql");
+            assertThatThrownBy(() -> builder.start(Duration.ofMinutes(1)))
+                    .hasMessageContainingAll("has format 1", "upgrade-2.sql");
             database.upgradeStore();
             database = database.as(role);
         }

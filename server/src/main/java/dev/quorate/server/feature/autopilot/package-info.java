@@ -2,8 +2,8 @@
 /**
  * Runs the autopilot, which manages the membership without an operator (ADRs 0041 and 0042).
  *
- * <p>Start with {@link dev.quorate.server.feature.autopilot.Autopilot}, which {@code AutopilotFeature} runs. The work is
- * divided in four:
+ * <p>Start with {@link dev.quorate.server.feature.autopilot.Autopilot}, which {@code AutopilotFeature} runs. The work
+ * is divided in four:
  *
  * <ul>
  *   <li>{@code ClusterSearch} gathers facts before Raft starts, and {@code MemberAutopilot} while it runs.

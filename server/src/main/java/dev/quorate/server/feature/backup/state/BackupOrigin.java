@@ -17,8 +17,8 @@ import org.apiguardian.api.API;
  *
  * @param millis time by the clock of the writer
  * @param scheduled false for a snapshot of {@code quoratectl recover}
- * @param entryHash of the last applied entry, see {@link dev.quorate.server.feature.backup.segment.LogLink}; 0 if it is not
- *     known
+ * @param entryHash of the last applied entry, see {@link dev.quorate.server.feature.backup.segment.LogLink}; 0 if it is
+ *     not known
  */
 @API(status = API.Status.INTERNAL)
 public record BackupOrigin(
