@@ -189,7 +189,8 @@ final class Cluster implements AutoCloseable {
         flags.addAll(List.of(
                 "--snapshot-count=300",
                 "--snapshot-catchup-entries=50",
-                "--max-wals=2",
+                // Otherwise the WAL of an ageing run would still be growing to its limit after the warm-up.
+                "--max-wals=" + (scenario.ageing ? 1 : 2),
                 "--election-timeout=" + scenario.electionMillis,
                 "--heartbeat-interval=" + scenario.electionMillis / 10));
         for (String side : scenario.mtls ? List.of("--", "--peer-") : List.<String>of()) {
