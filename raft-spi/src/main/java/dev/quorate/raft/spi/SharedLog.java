@@ -17,8 +17,8 @@ import org.apiguardian.api.API;
  * at the latest together with a later row.
  *
  * <p>An append adds a stamp to its data: the server's clock under the log's lock, in microseconds since 1970, as 8
- * bytes in big-endian order. The stamp is part of the row's data, and so of its link. A client upgrades a store of an
- * earlier format wherever it meets one, also after a restore. Its rows have no stamp.
+ * bytes in big-endian order. The stamp is part of the row's data, and so of its link. {@link #open} upgrades a store of
+ * an earlier format, whose rows have no stamp.
  *
  * <p>All methods are thread-safe and do not block. Each future completes within a bounded time, on a thread that its
  * callback may keep busy, and fails only with a {@link SharedLogException}. A call that has failed may still take
