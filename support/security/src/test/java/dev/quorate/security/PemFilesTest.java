@@ -173,7 +173,7 @@ class PemFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-16", "UTF-16LE", "ISO-8859-1"})
+    @ValueSource(strings = {"UTF-16", "UTF-16LE"})
     void namesTheEncodingOfAFileThatIsNotUtf8(Charset encoding) throws IOException {
         TestCertificate own = TestAuthority.selfSigned(folder, "own", CertificateSpec.named("own"));
         String text = "# café\n" + Files.readString(own.key()) + Files.readString(own.cert());
@@ -182,6 +182,15 @@ class PemFilesTest {
         assertThatThrownBy(() -> Identity.parse("own.crt", bad, good)).hasMessageContainingAll("own.crt", "as UTF-8");
         assertThatThrownBy(() -> Identity.parse("own.crt", good, bad)).hasMessageContainingAll("key", "as UTF-8");
         assertThatThrownBy(() -> PemKeys.pair(bad)).hasMessageContainingAll("key", "as UTF-8");
+    }
+
+    @Test
+    void readsTheOutputOfOpensslWithANameInLatin1() throws IOException {
+        TestCertificate own = TestAuthority.selfSigned(folder, "own", CertificateSpec.named("own"));
+        byte[] both = ("Bag Attributes\n    friendlyName: Müller\n" + Files.readString(own.key())
+                        + Files.readString(own.cert()))
+                .getBytes(StandardCharsets.ISO_8859_1);
+        assertThat(Identity.parse("own.pem", both, both).chain()).hasSize(1);
     }
 
     @Test
