@@ -12,7 +12,7 @@ public final class Utf8Text {
     private Utf8Text() {}
 
     /**
-     * Decodes UTF-8 strictly. Drops a byte order mark at the start of any line, because files get concatenated.
+     * Decodes UTF-8 strictly, {@linkplain #withoutMarks without byte order marks}.
      *
      * @throws IllegalArgumentException with the line and the remedy, but no part of the text, which may be a secret
      */
@@ -31,6 +31,11 @@ public final class Utf8Text {
             throw new IllegalArgumentException("line " + line + (zero < 0 ? " is not valid UTF-8" : " has a zero byte")
                     + "; save the text as UTF-8");
         }
+        return withoutMarks(text);
+    }
+
+    /** Drops a byte order mark at the start of any line, because files get concatenated. */
+    public static String withoutMarks(String text) {
         return ("\n" + text).replace("\n\ufeff", "\n").replace("\r\ufeff", "\r").substring(1);
     }
 }

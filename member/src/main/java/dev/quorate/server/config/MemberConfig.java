@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,8 +79,16 @@ public final class MemberConfig {
         return gate.isEnabled(get(Flags.FEATURE_GATES));
     }
 
-    /** Returns a copy in which a setting has this value. */
+    /**
+     * Returns a copy in which a setting has this value.
+     *
+     * @throws InvalidSettingException if the value is none of the setting's choices, or names an unknown feature gate
+     */
     public <T> MemberConfig with(Setting<T> setting, T value) {
+        if (EnumSet.of(Setting.Type.GATES, Setting.Type.CHOICE, Setting.Type.CHOICES)
+                .contains(setting.type())) {
+            setting.check(Values.text(value), setting.name());
+        }
         Map<Setting<?>, Object> changed = new LinkedHashMap<>(values);
         changed.put(
                 setting,
@@ -87,7 +96,7 @@ public final class MemberConfig {
                     case List<?> list -> List.copyOf(list);
                     case Set<?> set -> Set.copyOf(set);
                     case Map<?, ?> map -> Map.copyOf(map);
-                    default -> value;
+                    default -> setting.orDefault(value);
                 });
         return new MemberConfig(changed);
     }

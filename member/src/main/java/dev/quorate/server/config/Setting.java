@@ -195,10 +195,14 @@ public final class Setting<T> {
     public T valueIn(Map<String, String> given) {
         String text = given.get(name());
         try {
-            return text == null ? fallback : parser.apply(text);
+            return text == null ? fallback : orDefault(parser.apply(text));
         } catch (InvalidPathException e) {
             throw new InvalidSettingException("invalid value for --" + name() + ": " + e.getMessage());
         }
+    }
+
+    T orDefault(T value) {
+        return declared.zeroIsDefault && Values.isZero(value) ? fallback : value;
     }
 
     /** Returns whether one of the given texts sets this setting. */
@@ -391,9 +395,7 @@ public final class Setting<T> {
          * @param parser receives a text of that syntax, and throws an {@link InvalidSettingException} to reject it
          */
         public <T> Setting<T> of(Type syntax, T fallback, Function<String, T> parser) {
-            Function<String, T> complete =
-                    zeroIsDefault ? parser.andThen(value -> Values.isZero(value) ? fallback : value) : parser;
-            Setting<T> setting = new Setting<>(this, syntax, fallback, complete);
+            Setting<T> setting = new Setting<>(this, syntax, fallback, parser);
             owner.add(setting);
             return setting;
         }

@@ -3,6 +3,7 @@ package dev.quorate.server.config.text;
 
 import dev.quorate.api.platform.GoText;
 import dev.quorate.api.text.SecretFlags;
+import dev.quorate.api.text.Utf8Text;
 import dev.quorate.server.config.InvalidSettingException;
 import dev.quorate.server.config.Setting;
 import java.io.ByteArrayInputStream;
@@ -79,7 +80,7 @@ public final class ConfigFile {
             if (text.indexOf(0) >= 0) { // UTF-16 without a mark can be valid UTF-8
                 throw new IOException("it has a zero byte; save the text as UTF-8");
             }
-            return text;
+            return Utf8Text.withoutMarks(text);
         } catch (CharacterCodingException e) {
             throw new IOException("it is not valid UTF-8; save the text as UTF-8", e);
         }

@@ -165,8 +165,10 @@ public final class FileSettings {
                     switch (setting.type()) {
                         case URLS -> "unexpected error setting up " + setting.key() + ": " + e.getMessage();
                         case GATES -> FailureText.of(e);
-                        case CHOICE -> "unexpected clusterState \"" + text + "\"";
-                        default -> "invalid value \"" + text + "\" for " + setting.key() + ": " + e.getMessage();
+                        default ->
+                            setting.equals(Flags.INITIAL_CLUSTER_STATE)
+                                    ? "unexpected clusterState \"" + text + "\""
+                                    : "invalid value \"" + text + "\" for " + setting.key() + ": " + e.getMessage();
                     });
         }
     }

@@ -16,6 +16,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +101,26 @@ class TextSettingsTest {
         assertThat(apply(base, "compaction-batch-limit", "0").get(Flags.COMPACTION_BATCH_LIMIT))
                 .isEqualTo(1000);
         assertThat(apply(base, "listen-peer-urls", "")).isEqualTo(base);
+    }
+
+    @Test
+    void treatsATypedValueLikeItsText() {
+        MemberConfig base = MemberConfig.DEFAULTS;
+
+        assertThat(base.with(Flags.WATCH_PROGRESS_NOTIFY_INTERVAL, Duration.ZERO)
+                        .get(Flags.WATCH_PROGRESS_NOTIFY_INTERVAL))
+                .isEqualTo(Duration.ofMinutes(10));
+        assertThatThrownBy(() -> base.with(Flags.FEATURE_GATES, Map.of("LeaseCheckPoint", true)))
+                .hasMessageContaining("LeaseCheckPoint");
+        assertThatThrownBy(() -> base.with(Flags.V2_DEPRECATION, "drop")).hasMessageContaining("v2-deprecation");
+    }
+
+    @Test
+    void readsConcatenatedFilesWithByteOrderMarks(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("both.yml"), "\ufeffname: a\r\n\ufeffdata-dir: b\r\n");
+
+        assertThat(TextSettings.read(file).applyTo(MemberConfig.DEFAULTS).get(Flags.DATA_DIR))
+                .isEqualTo(Path.of("b"));
     }
 
     @Test
