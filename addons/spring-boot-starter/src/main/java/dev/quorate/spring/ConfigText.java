@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.spring;
 
-import dev.quorate.api.text.Utf8Text;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -125,9 +125,16 @@ final class ConfigText {
 
     private static String decode(byte[] bytes) {
         try {
-            return Utf8Text.decode(bytes);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("is not text in UTF-8");
+            String text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+            if (text.indexOf(0) < 0) {
+                return text.startsWith("\uFEFF") ? text.substring(1) : text;
+            }
+        } catch (CharacterCodingException e) {
+            // reported below, like UTF-16 without its mark
         }
+        throw new IllegalArgumentException("is not text in UTF-8");
     }
 }
