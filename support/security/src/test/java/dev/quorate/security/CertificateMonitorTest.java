@@ -121,7 +121,11 @@ class CertificateMonitorTest {
     }
 
     private void start(TlsFiles files) throws IOException {
-        Tls tls = new PemTls().load(TlsSettings.of(files));
+        start(TlsSettings.of(files));
+    }
+
+    private void start(TlsSettings settings) throws IOException {
+        Tls tls = new PemTls().load(settings);
         monitor = new CertificateMonitor(
                 Map.of("peer", List.of(tls.server(), tls.client())),
                 hosts,
@@ -289,7 +293,8 @@ class CertificateMonitorTest {
     @Test
     void namesTheRemedyForASelfSignedCertificate() throws IOException {
         Path home = folder.resolve("auto");
-        start(new PemTls().selfSigned(home, List.of("localhost"), 1, world.wallMillis()));
+        start(TlsSettings.NONE.withSelfSigned(
+                new PemTls().selfSigned(home, List.of("localhost"), 1, world.wallMillis())));
         assertThat(check()).isEmpty();
         assertThat(subjects()).containsExactly("O=etcd");
         world.now = world.now.plus(Duration.ofDays(340));

@@ -190,7 +190,7 @@ class ServerProtoTest {
                   self: "SELF" stage: REJOINING cluster_id: 7 members: "[]\\n" former_id: 3 repair: CORRUPT
                   former { self: "SELF" stage: MEMBER cluster_id: 7 members: "[]\\n" }
                 }
-                applying: true copy_end { term: 2 index: 4 }
+                applying: true recovers: true copy_end { term: 2 index: 4 }
                 """);
 
         assertThat(rejoining.instance().lineage().formerId()).isEqualTo(3);
