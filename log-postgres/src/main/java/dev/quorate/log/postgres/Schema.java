@@ -54,6 +54,16 @@ final class Schema {
                 + script("upgrade-2.sql") + "END IF; END $new$";
     }
 
+    /** Returns one statement that upgrades a store. The first stores of format 1 lack the routine for restores. */
+    private static String migration() {
+        String schema = script("schema.sql");
+        int start = schema.indexOf("CREATE PROCEDURE \"quorate\".restore_v1");
+        return "DO $old$ BEGIN PERFORM pg_advisory_xact_lock(hashtextextended('\"quorate\"', 0));\n"
+                + "IF to_regproc('\"quorate\".restore_v1') IS NULL THEN\n"
+                + schema.substring(start, schema.indexOf("CREATE PROCEDURE", start + 1)) + "END IF;\n"
+                + script("upgrade-2.sql") + "END $old$";
+    }
+
     /** Checks the server and the privileges. If no part of the store exists, creates it or fails. */
     void prepare(Session session, boolean creates) throws SQLException {
         if (!exists(session)) {
@@ -82,7 +92,7 @@ final class Schema {
     /** Upgrades a store of format 1 in one transaction, which only the owner of its tables and routines may do. */
     void upgrade(Session session) throws SQLException {
         try {
-            session.execute(qualify(script("upgrade-2.sql")));
+            session.execute(qualify(migration()));
             LOG.log(System.Logger.Level.INFO, "the store in the schema " + quoted + " was upgraded to format 2");
         } catch (SQLException e) {
             if ("42501".equals(e.getSQLState())) {

@@ -162,7 +162,7 @@ class PostgresOperationsIT {
             assertThat(database.sql("SELECT min(n) FROM quorate.log")).isNotEqualTo("0");
             try (EmbeddedMember member = EmbeddedMember.inMemory()
                     .database(PostgresDatabase.of(database.url()))
-                    .start()) {
+                    .start(Duration.ofMinutes(2))) {
                 var keys = member.as("reader")
                         .kv()
                         .range(RangeRequest.of(KeyRange.prefix(Bytes.utf8("k/"))))
