@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.Compare;
+import dev.quorate.api.model.PutRequest;
 import dev.quorate.recipe.Claim;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** An acquired claim, as the user sees it. */
 final class ClaimHold implements Hold {
     private final Claim claim;
+    private final Context context;
     private final Client client;
     private final CompletionStage<Void> lost;
     private final CompletableFuture<Void> over;
@@ -19,7 +23,8 @@ final class ClaimHold implements Hold {
 
     ClaimHold(Claim claim, ClaimScope scope) {
         this.claim = claim;
-        client = scope.context.client();
+        context = scope.context;
+        client = context.client();
         over = claim.lost();
         lost = scope.forUser(over);
     }
@@ -49,6 +54,26 @@ final class ClaimHold implements Hold {
     @Override
     public CompletionStage<Void> lost() {
         return lost;
+    }
+
+    @Override
+    public void publish(Bytes value) {
+        PutRequest put = claim.put(Arguments.present(value, "value"));
+        if (closed.get()) {
+            throw new IllegalStateException(this + " is closed");
+        } else if (isHeld()) {
+            try {
+                if (new Txn(context).when(guard()).then(put).commit().succeeded()) {
+                    return;
+                }
+            } catch (QuorateException e) {
+                if (!e.is(EtcdError.LEASE_NOT_FOUND)) { // an overwritten key outlasts its lease
+                    throw e;
+                }
+            }
+            claim.deleted();
+        }
+        throw new HoldLostException(this + " is lost, so its value is unchanged");
     }
 
     @Override

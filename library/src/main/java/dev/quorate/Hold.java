@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Compare;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apiguardian.api.API;
 
 /**
- * A lock or a leadership, from its acquisition until it is closed or lost. Thread-safe; any thread may close it.
+ * A lock, a read lock, a permit, a claimed key or a leadership, from its acquisition until it is closed or lost.
+ * Thread-safe; any thread may close it.
  *
  * <pre>{@code
  * try (Hold hold = store.lock("invoices")) {
@@ -27,15 +29,19 @@ import org.apiguardian.api.API;
 @API(status = API.Status.STABLE)
 public interface Hold extends AutoCloseable {
     /**
-     * Returns the fencing token, which is the create revision of the key. Each later holder of the name has a greater
-     * one, so a resource can refuse a token below the highest that it has seen. After a restore from a snapshot, that
-     * is true only if it has raised the revision, as {@code quoratectl} does by default.
+     * Returns the fencing token, which is the create revision of the key. Each later holder of a lock, a leadership or
+     * a claimed key has a greater one, so a resource can refuse a token below the highest that it has seen. After a
+     * restore from a snapshot, that is true only if it has raised the revision, as {@code quoratectl} does by default.
+     *
+     * <p>Readers hold together, so compare a reader's token only with writers' tokens: refuse a read below the highest
+     * token of a write, and a write below the highest token of a read or a write. The token of a permit fences nothing,
+     * because an earlier permit can stay valid. Use its {@link #guard}.
      */
     long token();
 
     /**
-     * Returns a condition for {@link Txn#when} that is true only while no later holder can exist. Use it in the
-     * namespace of this hold; in any other it is false.
+     * Returns a condition for {@link Txn#when} that is true only while the key of this hold exists, and so while no
+     * hold that it excludes can begin. Use it in the namespace of this hold; in any other it is false.
      */
     Compare guard();
 
@@ -50,6 +56,21 @@ public interface Hold extends AutoCloseable {
      * {@link #isHeld}, or convert the stage once and keep the future.
      */
     CompletionStage<Void> lost();
+
+    /**
+     * Changes the value of the key, which {@link Quorate#leader(String)}, {@link Quorate#holder(String)} or, for a
+     * claimed key, any read shows. The key keeps its lease and its token.
+     *
+     * @throws HoldLostException if the hold is lost; nothing is written
+     * @throws IllegalStateException if it is closed
+     * @throws UnknownOutcomeException if the value may have been stored
+     */
+    default void publish(String value) {
+        publish(Arguments.utf8(value, "value"));
+    }
+
+    /** Like {@link #publish(String)}, for bytes. */
+    void publish(Bytes value);
 
     /**
      * Sets a maximum hold time, so that a stuck thread cannot keep a lock for ever. When the time has passed, this hold

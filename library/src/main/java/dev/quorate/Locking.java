@@ -4,13 +4,14 @@ package dev.quorate;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.Claim;
 import dev.quorate.recipe.LockQueues;
+import dev.quorate.recipe.Role;
 import dev.quorate.recipe.Turns;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** One call of lock or tryLock. */
+/** One call for a lock, a read lock or a permit. */
 final class Locking {
     /** Limit for the deletion of the key of a waiter that gives up, so that an outage does not keep the caller. */
     private static final long CLEANUP_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -27,21 +28,27 @@ final class Locking {
     private static final Bytes PROCESS_NAME = Bytes.utf8(ProcessHandle.current().pid() + "@" + HostName.find());
 
     private final Context context;
+    private final Role role;
     private final ClaimScope scope;
     private final long startNanos;
 
-    private Locking(Context context, Bytes name) {
+    private Locking(Context context, Bytes name, Role role) {
+        this.role = role;
         this.context = context;
-        scope = new ClaimScope(context, "the lock", name);
+        scope = new ClaimScope(
+                context,
+                role.equals(Role.LOCK) ? "the lock" : role.equals(Role.READ) ? "the read lock" : "the permit of",
+                name);
         startNanos = context.scheduler().nanos();
     }
 
     /** Returns the hold, or nothing after the wait. {@link Long#MAX_VALUE} nanoseconds are 292 years. */
-    static Optional<Hold> lock(Context context, Bytes name, long waitNanos) throws InterruptedException {
+    static Optional<Hold> lock(Context context, Bytes name, Role role, long waitNanos) throws InterruptedException {
+        Arguments.notEmpty(name, "name");
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        Locking call = new Locking(context, name);
+        Locking call = new Locking(context, name, role);
         call.scope.begin();
         Hold hold = null;
         long cleanupNanos = CLEANUP_NANOS;
@@ -61,7 +68,12 @@ final class Locking {
         long firstNanos = client.firstLockNanos(startNanos);
         long leastNanos =
                 Math.max(ANSWER_NANOS, client.store.remote() ? firstNanos - startNanos + FIRST_ANSWER_NANOS : 0);
-        LockQueues.Target lock = new LockQueues.Target(context.storedKey(Bytes.EMPTY), name, PROCESS_NAME);
+        LockQueues.Target lock = new LockQueues.Target(
+                context.storedKey(Bytes.EMPTY),
+                name,
+                PROCESS_NAME,
+                role,
+                role.sharesClaims(waitNanos > 0) ? null : this);
         LockQueues.Waiter waiter =
                 scope.claims.await(client.lockQueues, lock, context.services(), () -> left(waitNanos) > 0);
         try {

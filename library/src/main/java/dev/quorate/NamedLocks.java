@@ -70,6 +70,16 @@ public final class NamedLocks {
         return store.holder(inStore(name));
     }
 
+    /**
+     * Returns the hold with which this thread owns the lock with a name, to fence writes or to learn of a loss. It is
+     * empty if this thread has not locked it. Only {@code unlock} gives it up, so its {@code close} throws
+     * {@link IllegalStateException}.
+     */
+    public Optional<Hold> hold(String name) {
+        return Optional.ofNullable(held.get(new Owner(inStore(name), Thread.currentThread())))
+                .map(own -> new LentHold(own.hold()));
+    }
+
     private String inStore(String name) {
         return prefix + Arguments.present(name, "name");
     }

@@ -375,9 +375,74 @@ public interface Quorate extends AutoCloseable {
     Optional<Hold> tryLock(Bytes name, Duration wait) throws InterruptedException;
 
     /**
-     * Returns the key of the holder of a lock, if it has one. The value names the holding process as {@code PID@HOST}.
-     * It is empty for other clients, such as {@code etcdctl lock}. A holder that has died is named until its key
-     * expires.
+     * Waits for a read lock. Any number of readers hold together, and {@link #lock(String)} with the same name is the
+     * write lock, as is {@code etcdctl lock}. A reader waits for all earlier holders and waiters that are no readers,
+     * so no writer starves.
+     *
+     * <p>Read locks are not reentrant: a holder that asks for a second one waits behind any writer that waits for the
+     * first. Nor can a hold be upgraded or downgraded. Each reader has a key {@code NAME/LEASE.read}, also while it
+     * waits. Otherwise the rules of {@link #lock(String)} apply.
+     */
+    default Hold readLock(String name) throws InterruptedException {
+        return readLock(Arguments.utf8(name, "name"));
+    }
+
+    /** Like {@link #readLock(String)}, for bytes. */
+    Hold readLock(Bytes name) throws InterruptedException;
+
+    /** Like {@link #readLock(String)}, but gives up as {@link #tryLock(String, Duration)} does. */
+    default Optional<Hold> tryReadLock(String name, Duration wait) throws InterruptedException {
+        return tryReadLock(Arguments.utf8(name, "name"), wait);
+    }
+
+    /** Like {@link #tryReadLock(String, Duration)}, for bytes. */
+    Optional<Hold> tryReadLock(Bytes name, Duration wait) throws InterruptedException;
+
+    /**
+     * Waits for a permit of a semaphore. Each call counts, also on one thread. A permit waits until fewer than
+     * {@code limit} permits precede it, and for all earlier locks and read locks of the name. Its key is
+     * {@code NAME/LEASE.permit-LIMIT}. Otherwise the rules of {@link #lock(String)} apply.
+     *
+     * @param limit the number of permits, which is positive, and the same in all clients
+     * @throws QuorateException also if an earlier holder or waiter has another limit
+     */
+    default Hold permit(String name, int limit) throws InterruptedException {
+        return permit(Arguments.utf8(name, "name"), limit);
+    }
+
+    /** Like {@link #permit(String, int)}, for bytes. */
+    Hold permit(Bytes name, int limit) throws InterruptedException;
+
+    /** Like {@link #permit(String, int)}, but gives up as {@link #tryLock(String, Duration)} does. */
+    default Optional<Hold> tryPermit(String name, int limit, Duration wait) throws InterruptedException {
+        return tryPermit(Arguments.utf8(name, "name"), limit, wait);
+    }
+
+    /** Like {@link #tryPermit(String, int, Duration)}, for bytes. */
+    Optional<Hold> tryPermit(Bytes name, int limit, Duration wait) throws InterruptedException;
+
+    /**
+     * Creates a key that exists while its hold does, unless the key exists, also through another hold of this client.
+     * Unlike a {@linkplain #register(String, String) registration}, a claim replaces nothing, and its loss is final.
+     *
+     * <p>Closing the hold deletes the key that this call has created, also if it was overwritten, but no later key of
+     * that name. Change the value with {@link Hold#publish(String)}, because a {@code put} makes the key outlast a
+     * crash of this process.
+     *
+     * @return empty if the key exists
+     * @throws UnknownOutcomeException if the key may have been written; the client then deletes it
+     */
+    default Optional<Hold> tryClaim(String key, String value) {
+        return tryClaim(Arguments.key(key), Arguments.utf8(value, "value"));
+    }
+
+    /** Like {@link #tryClaim(String, String)}, for bytes. */
+    Optional<Hold> tryClaim(Bytes key, Bytes value);
+
+    /**
+     * Returns the key of the holder of a lock, if it has one. Of several readers or permits, that is the oldest. Until
+     * it is {@linkplain Hold#publish(String) changed}, the value names the holding process as {@code PID@HOST}. It is
+     * empty for other clients, such as {@code etcdctl lock}. A holder that has died is named until its key expires.
      */
     default Optional<Entry> holder(String name) {
         return holder(Arguments.utf8(name, "name"));

@@ -62,7 +62,16 @@ public final class Claims {
 
     /** Enters the queue of a lock or an election. */
     public Claim enqueue(Services services, Bytes name, Bytes value) {
-        return start(services, claim -> claim.enqueue(name, value, ttlSeconds, () -> true, true));
+        return enqueue(services, name, Role.LOCK, value);
+    }
+
+    public Claim enqueue(Services services, Bytes name, Role role, Bytes value) {
+        return start(services, claim -> claim.enqueue(name, role, value, ttlSeconds, () -> true, true));
+    }
+
+    /** Claims a key, unless it exists. */
+    public Claim take(Services services, Bytes key, Bytes value) {
+        return start(services, claim -> claim.take(key, value, ttlSeconds));
     }
 
     /**

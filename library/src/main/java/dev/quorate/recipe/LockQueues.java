@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The callers of one client that wait for locks. Thread-safe. Methods return at once.
  *
- * <p>All local waiters for a lock share one {@link Claim}, so the store's queue has at most one waiting key per client,
- * and clients take turns. The claim goes to whichever waiter is first when it is acquired. If it belonged to one
- * waiter, an overloaded lock would never be granted, because the first waiter is always about to time out.
+ * <p>All local waiters for a lock, or for the permits of one limit, share one {@link Claim}, so the store's queue has
+ * at most one waiting key per client, and clients take turns. The claim goes to whichever waiter is first when it is
+ * acquired. If it belonged to one waiter, an overloaded lock would never be granted, because the first waiter is always
+ * about to time out.
  *
  * <p>A claim that leaves its queue, whether acquired or ended, passes to the {@link Claims} of a waiter. Closing those
  * therefore covers every lease.
@@ -37,8 +38,14 @@ public final class LockQueues {
      *
      * @param namespace prefix that the callers' services add to the name
      * @param holderName value of the keys
+     * @param caller null to share a claim with the other callers; otherwise any object that no other call has
      */
-    public record Target(Bytes namespace, Bytes name, Bytes holderName) {}
+    public record Target(
+            Bytes namespace,
+            Bytes name,
+            Bytes holderName,
+            Role role,
+            @Nullable Object caller) {}
 
     /** One call that wants a lock. Callbacks of its futures must not block. */
     public final class Waiter {
@@ -227,7 +234,12 @@ public final class LockQueues {
             var _ = claim.acquired().whenComplete((key, failure) -> submit(queue -> queue.onOutcome(claim, failure)));
             var _ = claim.entered().thenRun(() -> submit(queue -> queue.onEntered(claim)));
             Runnable enqueue = () -> claim.enqueue(
-                    target.name, target.holderName, owner.ttlSeconds(), () -> beforeWrite(claim), failures == 0);
+                    target.name,
+                    target.role,
+                    target.holderName,
+                    owner.ttlSeconds(),
+                    () -> beforeWrite(claim),
+                    failures == 0);
             if (failures < 2) {
                 enqueue.run();
             } else {
@@ -289,10 +301,13 @@ public final class LockQueues {
             expiries = 0;
             Waiter winner = first();
             shared = null;
-            holder = claim;
             winner.owner.adopt(claim);
             winner.acquired = claim;
             remove(winner, null);
+            if (target.role.limit() > 1) { // the next claim may be granted too
+                return;
+            }
+            holder = claim;
             answer(List.copyOf(unanswered));
             effects.add(() -> {
                 var _ = claim.revoked()

@@ -21,8 +21,8 @@ import org.apiguardian.api.API;
  * The keys under {@code NAME/} that hold or wait for a lock or an election, apart from ordinary keys and those of
  * nested names. Immutable.
  *
- * <p>A participant's key is named after its lease. A put takes that lease away, but the holder may not know. So a key
- * also counts if it was overwritten, and its name looks like a lease ID that a server has chosen.
+ * <p>A participant's key is named after its lease and its {@link Role}. A put takes that lease away, but the holder may
+ * not know. So a key also counts if it was overwritten, and its name looks like a lease ID that a server has chosen.
  */
 @API(status = API.Status.INTERNAL)
 public record Participants(Bytes name) {
@@ -35,17 +35,18 @@ public record Participants(Bytes name) {
 
     /** Returns whether a key in the {@link #range} is a participant. */
     public boolean includes(KeyValue key) {
-        return (key.lease() != 0 && key.key().equals(KeyQueue.key(name, key.lease())))
+        Bytes plain = key.key()
+                .slice(0, key.key().length() - Role.of(key.key()).suffix().length());
+        return (key.lease() != 0 && plain.equals(KeyQueue.key(name, key.lease())))
                 || (key.version() > 1
                         && CHOSEN_ID
-                                .matcher(key.key()
-                                        .slice(name.length() + 1, key.key().length())
+                                .matcher(plain.slice(name.length() + 1, plain.length())
                                         .toUtf8())
                                 .matches());
     }
 
     /** Returns the request for the oldest or latest keys up to a create revision, which is 0 for all. */
-    public RangeRequest request(SortOrder order, long createRevisionMax, int limit) {
+    public RangeRequest request(SortOrder order, long createRevisionMax, long limit) {
         return RangeRequest.builder(range())
                 .sort(SortTarget.CREATE, order)
                 .createRevisions(0, createRevisionMax)

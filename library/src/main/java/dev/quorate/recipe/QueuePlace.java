@@ -9,27 +9,34 @@ import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.SortOrder;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
- * Follows one key of a {@link KeyQueue} until it is deleted, and reports when it is first. Thread-safe.
+ * Follows one key of a {@link KeyQueue} until it is deleted, and reports when its {@link Role} is granted. Thread-safe.
  *
  * <p>Near the front, one watcher gets all deletions of the queue in their order. It shows that the keys ahead are gone
  * while the own one exists, so a hand-over needs no request. Further back, a key watches only itself and one key ahead,
- * so that a deletion reaches few clients however many wait.
+ * so that a deletion reaches few clients however many wait. Only a permit behind permits has no such key, because any
+ * of them may be the one to leave.
  *
- * <p>The watcher alone cannot prove that the key still exists. Its events may arrive late, so a key that becomes first
+ * <p>The watcher alone cannot prove that the key still exists. Its events may arrive late, so a key that is granted
  * after a long wait is read once more. Also, a restore of the cluster can remove the key but keep its lease, and a
  * watcher behind a proxy does not notice the restore. So the key is read as often as its lease is renewed.
  */
 final class QueuePlace {
-    /** Most keys ahead of a key that is near the front. */
+    /** Most keys ahead of a lock's key that is near the front. */
     static final int AHEAD_MAX = 8;
+
+    /** The same for a reader, ahead of which many others may hold. */
+    private static final int READERS_AHEAD_MAX = 64;
 
     /** Most holds are shorter, and need no watcher. It gets earlier deletions too, and a release notices them. */
     static final long WATCH_DELAY_NANOS = 20_000_000;
@@ -43,6 +50,7 @@ final class QueuePlace {
     private final WorkLog log;
     private final Bytes name;
     private final KeyValue own;
+    private final Role role;
     private final Consumer<RangeResponse> onFirst;
     private final AtomicBoolean first = new AtomicBoolean();
     private final AtomicBoolean warned = new AtomicBoolean();
@@ -51,7 +59,7 @@ final class QueuePlace {
     /**
      * Creates it.
      *
-     * @param onFirst gets the key, with a revision at which it was first; called once at most
+     * @param onFirst gets the key, with a revision at which it was granted; called once at most
      */
     QueuePlace(
             Kv kv,
@@ -67,12 +75,39 @@ final class QueuePlace {
         this.log = log;
         this.name = name;
         this.own = own;
+        role = Role.of(own.key());
         this.onFirst = onFirst;
     }
 
     /** Returns the request for the last keys up to a create revision, the latest first; 0 for the end of the queue. */
-    static RangeRequest request(Bytes name, long createRevisionMax) {
-        return new Participants(name).request(SortOrder.DESCEND, createRevisionMax, AHEAD_MAX + 2);
+    static RangeRequest request(Bytes name, Role role, long createRevisionMax) {
+        return new Participants(name).request(SortOrder.DESCEND, createRevisionMax, aheadMax(role) + 2);
+    }
+
+    private static long aheadMax(Role role) {
+        return role.equals(Role.READ) ? READERS_AHEAD_MAX : role.limit() - 1 + AHEAD_MAX;
+    }
+
+    /**
+     * Returns the participants of a {@link #request} from its response, and for a reader all up to one that is none.
+     */
+    static CompletableFuture<RangeResponse> complete(
+            Kv kv, Bytes name, Role role, RangeRequest request, RangeResponse page) {
+        Participants participants = new Participants(name);
+        return participants.complete(kv, request, page).thenCompose(found -> {
+            if (found.kvs().size() < request.limit() || !role.isGranted(found.kvs())) {
+                return CompletableFuture.completedFuture(found);
+            }
+            return read(
+                    kv,
+                    name,
+                    role,
+                    participants.request(SortOrder.DESCEND, request.maxCreateRevision(), 8 * request.limit()));
+        });
+    }
+
+    static CompletableFuture<RangeResponse> read(Kv kv, Bytes name, Role role, RangeRequest request) {
+        return kv.range(request).thenCompose(page -> complete(kv, name, role, request, page));
     }
 
     /**
@@ -95,14 +130,18 @@ final class QueuePlace {
                     .thenAccept(read -> {
                         if (!endsAtOwnKey(read)) {
                             gone.complete(null);
-                        } else if (near && read.kvs().size() == 1) {
+                        } else if (near && role.isGranted(ahead(read))) {
                             reportFirst(read.header(), read.header().revision());
                         } else if (near) {
-                            warnOfKeyWithoutLease(
-                                    read.kvs().subList(1, read.kvs().size()));
+                            warnOfKeyWithoutLease(ahead(read));
                         }
                     });
         });
+    }
+
+    /** Returns the keys ahead of the own one, the nearest first. */
+    private static List<KeyValue> ahead(RangeResponse read) {
+        return read.kvs().subList(1, read.kvs().size());
     }
 
     private boolean endsAtOwnKey(RangeResponse read) {
@@ -117,33 +156,38 @@ final class QueuePlace {
     }
 
     private CompletableFuture<RangeResponse> readQueue() {
-        return new Participants(name).read(kv, request(name, own.createRevision()));
+        return read(kv, name, role, request(name, role, own.createRevision()));
     }
 
     private CompletableFuture<Void> watch(RangeResponse read, boolean wasFirst) {
-        List<KeyValue> keys = read.kvs();
         long revision = read.header().revision();
-        behind = keys.size() > AHEAD_MAX + 1;
-        if (!endsAtOwnKey(read) || (wasFirst && keys.size() > 1)) { // a restore may bring back an earlier holder
+        if (!endsAtOwnKey(read)) {
             return CompletableFuture.completedFuture(null);
-        } else if (keys.size() == 1) {
+        }
+        List<KeyValue> ahead = ahead(read);
+        behind = ahead.size() > aheadMax(role);
+        if (role.isGranted(ahead)) {
             CompletableFuture<Void> delay = work.after(WATCH_DELAY_NANOS);
             reportFirst(read.header(), revision);
             return delay.thenCompose(over -> work.track(pool.awaitDeletion(own.key(), revision)));
+        } else if (wasFirst) { // a restore has brought back an earlier holder
+            return CompletableFuture.completedFuture(null);
         }
-        List<KeyValue> ahead = keys.subList(1, keys.size());
+        role.requireOneLimit(ahead);
         warnOfKeyWithoutLease(ahead);
-        return behind ? watchFromBehind(ahead.get(AHEAD_MAX - 1), revision) : watchFront(ahead, read.header());
+        return behind ? watchFromBehind(ahead, revision) : watchFront(ahead, read.header());
     }
 
     private CompletableFuture<Void> watchFront(List<KeyValue> ahead, ResponseHeader header) {
-        Set<Bytes> remaining = new HashSet<>(ahead.stream().map(KeyValue::key).toList());
+        List<KeyValue> remaining = new ArrayList<>(ahead);
         long readNanos = work.nanos();
         AtomicBoolean unconfirmed = new AtomicBoolean();
         ClaimPool.Listener listener = (deleted, revision) -> {
             if (deleted.contains(own.key())) {
                 return true;
-            } else if (remaining.removeAll(deleted) && remaining.isEmpty()) {
+            } else if (!first.get()
+                    && remaining.removeIf(key -> deleted.contains(key.key()))
+                    && role.isGranted(remaining)) {
                 if (work.nanos() - readNanos > RECENT_NANOS) {
                     unconfirmed.set(true);
                 } else {
@@ -156,13 +200,26 @@ final class QueuePlace {
                 .thenCompose(last -> unconfirmed.get() ? readAndWatch() : CompletableFuture.completedFuture(null));
     }
 
-    /** Reads again when the own key is deleted, or the one with which it would come near the front. */
-    private CompletableFuture<Void> watchFromBehind(KeyValue marker, long revision) {
+    /** Reads again when the own key is deleted, or one ahead without whose deletion it cannot be granted. */
+    private CompletableFuture<Void> watchFromBehind(List<KeyValue> ahead, long revision) {
         CompletableFuture<Void> deleted = work.track(pool.awaitDeletion(own.key(), revision));
-        CompletableFuture<Void> advanced = work.track(pool.awaitDeletion(marker.key(), revision));
+        CompletableFuture<Void> advanced = work.track(awaitAdvance(ahead, revision));
         return CompletableFuture.anyOf(deleted, advanced)
                 .whenComplete((done, failure) -> List.of(deleted, advanced).forEach(each -> each.cancel(false)))
                 .thenCompose(done -> readAndWatch());
+    }
+
+    private CompletableFuture<Void> awaitAdvance(List<KeyValue> ahead, long revision) {
+        Optional<KeyValue> marker = role.limit() == 1
+                ? Optional.of(ahead.get(AHEAD_MAX - 1)) // with its deletion, the own key comes near the front
+                : ahead.stream().filter(key -> !role.isRoleOf(key)).findFirst();
+        if (marker.isPresent()) {
+            return pool.awaitDeletion(marker.get().key(), revision);
+        }
+        Set<Bytes> nearest =
+                ahead.stream().limit(role.limit()).map(KeyValue::key).collect(Collectors.toSet());
+        return pool.watchDeletions(
+                KeyQueue.prefix(name), revision, (deleted, _) -> !Collections.disjoint(nearest, deleted));
     }
 
     private void reportFirst(ResponseHeader header, long revision) {

@@ -207,14 +207,14 @@ class ClaimPoolTest {
     void aCallerThatWillNotWaitGetsAFreeLockAlsoAfterAnUnknownOutcome() {
         holdBriefly("m");
         store.loseNextAnswer("txn");
-        LockQueues.Target lock = new LockQueues.Target(Bytes.EMPTY, Bytes.utf8("m"), Bytes.EMPTY);
+        LockQueues.Target lock = new LockQueues.Target(Bytes.EMPTY, Bytes.utf8("m"), Bytes.EMPTY, Role.LOCK, null);
         LockQueues.Waiter waiter = claims.await(new LockQueues(), lock, store.services, () -> false);
         store.pass(1000);
         assertThat(waiter.leave()).isNotNull();
     }
 
     private LockQueues.Waiter call(String name) {
-        LockQueues.Target lock = new LockQueues.Target(Bytes.EMPTY, Bytes.utf8(name), Bytes.EMPTY);
+        LockQueues.Target lock = new LockQueues.Target(Bytes.EMPTY, Bytes.utf8(name), Bytes.EMPTY, Role.LOCK, null);
         return claims.await(queues, lock, store.services, () -> false);
     }
 

@@ -366,4 +366,18 @@ class ClaimsTest {
         }
         assertThat(store.revision).isBetween(20L, 40L);
     }
+
+    @Test
+    void aClaimOfAKeyRecognizesItsWriteAfterALostAnswer() {
+        store.loseNextAnswer("txn");
+        Claim claim = claims.take(store.services, NAME, Bytes.EMPTY);
+        store.pass(100);
+        assertThat(claim.isHeld()).isTrue();
+        assertThat(claims.take(store.services, NAME, Bytes.EMPTY).isHeld()).isFalse();
+
+        store.silent = true;
+        store.delete(NAME);
+        store.pass(5_000);
+        assertThat(claim.lost()).as("a deletion that no watcher shows").isCompleted();
+    }
 }

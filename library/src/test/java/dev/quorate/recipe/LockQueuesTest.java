@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** Many callers of one lock, in virtual time. The TTL is 10 s. */
 class LockQueuesTest {
-    private static final LockQueues.Target LOCK = new LockQueues.Target(Bytes.EMPTY, Bytes.utf8("m"), Bytes.EMPTY);
+    private static final LockQueues.Target LOCK =
+            new LockQueues.Target(Bytes.EMPTY, Bytes.utf8("m"), Bytes.EMPTY, Role.LOCK, null);
 
     private final LeasedStore store = new LeasedStore();
     private final LockQueues here = new LockQueues();

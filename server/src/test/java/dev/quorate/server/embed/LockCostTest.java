@@ -10,6 +10,7 @@ import dev.quorate.recipe.Claim;
 import dev.quorate.recipe.ClaimPool;
 import dev.quorate.recipe.Claims;
 import dev.quorate.recipe.LockQueues;
+import dev.quorate.recipe.Role;
 import dev.quorate.recipe.Scheduler;
 import dev.quorate.recipe.Turns;
 import dev.quorate.recipe.WorkLog;
@@ -55,7 +56,7 @@ class LockCostTest implements Scheduler {
             Claims claims = new Claims(
                     this, 3600, true, new WorkLog(this, null), ClaimPool.of(services, this), new Turns(this).place());
             LockQueues queues = new LockQueues();
-            LockQueues.Target lock = new LockQueues.Target(Bytes.EMPTY, Bytes.utf8("m"), Bytes.EMPTY);
+            LockQueues.Target lock = new LockQueues.Target(Bytes.EMPTY, Bytes.utf8("m"), Bytes.EMPTY, Role.LOCK, null);
             member.client().put("ready", "");
             long before = lastIndex(services);
             for (int hold = 0; hold < 100; hold++) {

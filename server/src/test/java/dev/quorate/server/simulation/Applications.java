@@ -6,6 +6,7 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.seed.Tally;
 import dev.quorate.client.RemoteServices;
+import dev.quorate.recipe.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -88,15 +89,21 @@ final class Applications {
     }
 
     private Use newUse(Application app) {
-        return switch (world.dice(15)) {
-            case 0 -> new LockUse(app, holds, "r-lock" + world.dice(9), world.dice(12));
-            case 1, 2, 3 -> new LockUse(app, holds, "r-lock" + world.dice(3));
+        return switch (world.dice(19)) {
+            case 0 -> new LockUse(app, holds, "r-lock" + world.dice(9), someRole(), world.dice(12));
+            case 1, 2, 3, 15, 16 -> new LockUse(app, holds, "r-lock" + world.dice(3), someRole(), 0);
+            case 17, 18 -> new ClaimUse(app, holds, "r-id" + world.dice(2));
             case 4 -> new LeadUse(app, holds);
             case 5 -> new RegistrationUse(app, holds, Bytes.utf8("r-service/" + ++registered));
             case 6, 7, 8 -> new WatchUse(app, someRange());
             case 9, 10, 11, 12, 13 -> new OnceUse(app, onceWrites);
             default -> new ViewUse(app, someRange());
         };
+    }
+
+    private Role someRole() {
+        return List.of(Role.LOCK, Role.LOCK, Role.READ, Role.permit(Holds.PERMITS))
+                .get(world.dice(4));
     }
 
     private KeyRange someRange() {

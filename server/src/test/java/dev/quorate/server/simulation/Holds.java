@@ -9,6 +9,7 @@ import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.seed.Tally;
 import dev.quorate.recipe.Claim;
+import dev.quorate.recipe.Role;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,9 +23,11 @@ final class Holds {
     /** Keys of all locks, elections and registrations. */
     static final KeyRange KEYS = KeyRange.prefix(Bytes.utf8("r"));
 
+    static final int PERMITS = 2;
+
     private static final KeyRange GUARDED = KeyRange.prefix(Bytes.utf8("guarded-"));
 
-    private record Hold(Application app, String name, Claim claim) {
+    private record Hold(Application app, String name, Role role, Claim claim) {
         @Override
         public String toString() {
             return app.name + " with token " + claim.key().createRevision();
@@ -35,6 +38,7 @@ final class Holds {
     private final Tally<RecipeEvent> tally;
     private final List<Hold> valid = new ArrayList<>();
     private final List<Hold> over = new ArrayList<>(); // until their keys are revoked
+    private final List<Hold> guarded = new ArrayList<>(); // whose guards are true
     // Iteration order of the next five must not matter.
     private final Map<String, Long> tokens = new HashMap<>(); // of the last hold of each name
     private final Map<Bytes, Long> writers = new HashMap<>(); // token of the last write of each guarded key
@@ -64,17 +68,22 @@ final class Holds {
     }
 
     /** Called at the moment at which a claim is acquired. */
-    void acquired(Application app, String name, Claim claim) {
+    void acquired(Application app, String name, Role role, Claim claim) {
         KeyValue key = claim.key();
         long revision = claim.acquired().join().header().revision();
-        List<KeyValue> queue = world.revisions().range(KeyRange.prefix(Bytes.utf8(name + "/")), revision);
+        List<KeyValue> queue = world.revisions().range(KeyRange.prefix(Bytes.utf8(name)), revision);
+        app.require(queue.contains(key), "a hold begins while its key exists", key, queue);
+        List<KeyValue> ahead = queue.stream()
+                .filter(other -> other.createRevision() < key.createRevision())
+                .toList();
         app.require(
-                queue.contains(key) && queue.stream().allMatch(other -> other.createRevision() >= key.createRevision()),
-                "a hold begins when its key is first and still exists",
+                ahead.size() < role.limit()
+                        && ahead.stream().allMatch(other -> other.key().toUtf8().endsWith(role.suffix())),
+                "a hold begins when only keys that may hold with it precede it",
                 key,
                 queue);
         if (!isEvicted(key)) {
-            Long last = tokens.put(name, key.createRevision());
+            Long last = role.equals(Role.LOCK) ? tokens.put(name, key.createRevision()) : tokens.get(name);
             tally.countIf(RecipeEvent.TOKENS_COMPARED, last != null);
             app.require(last == null || last < key.createRevision(), "fencing tokens only grow", key, last);
         }
@@ -82,7 +91,8 @@ final class Holds {
         if (app.spareLeases.contains(key.lease())) {
             tally.count(RecipeEvent.HOLD_WITH_SPARE_LEASE);
         }
-        valid.add(new Hold(app, name, claim));
+        valid.add(new Hold(app, name, role, claim));
+        guarded.add(valid.getLast());
         tally.count(app.isRemote() ? RecipeEvent.REMOTE_HOLD : RecipeEvent.EMBEDDED_HOLD);
         if (revision > key.createRevision()) {
             tally.count(RecipeEvent.HOLD_AFTER_WAIT);
@@ -138,17 +148,33 @@ final class Holds {
                 hold -> hold.claim().revoked().isDone() || hold.app().process.isDead());
         over.forEach(hold -> hold.app().require(!hold.claim().isHeld(), "a loss is final", hold));
         valid.removeIf(hold -> hold.app().process.isDead() || (!hold.claim().isHeld() && over.add(hold)));
-        Map<String, Hold> holders = new HashMap<>();
+        guarded.removeIf(hold -> !exists(hold.claim().key()));
+        requireExclusion(guarded, "only the guards of holds that may share a name are true at one time");
+        requireExclusion(
+                valid.stream().filter(hold -> !isEvicted(hold.claim().key())).toList(),
+                "only holds that may share a name are valid at one time");
         for (Hold hold : valid) {
             if (tally.applies(
                     RecipeEvent.EXCLUSION_CHECKED, !isEvicted(hold.claim().key()))) {
-                Hold other = holders.put(hold.name(), hold);
-                hold.app().require(other == null, "no two holds of a name are valid at one time", hold, other);
                 hold.app().require(exists(hold.claim().key()), "a hold ends before its lease expires", hold);
             }
         }
         while (checkedRevision < world.revisions().last()) {
             world.revisions().at(++checkedRevision).forEach(row -> checkWrite(row.kv()));
+        }
+    }
+
+    private void requireExclusion(List<Hold> holds, String rule) {
+        for (Hold hold : holds) {
+            List<Role> same = holds.stream()
+                    .filter(other -> other.name().equals(hold.name()))
+                    .map(Hold::role)
+                    .toList();
+            int most = hold.role().equals(Role.LOCK) ? 1 : hold.role().equals(Role.READ) ? same.size() : PERMITS;
+            hold.app().require(same.size() <= most && same.stream().allMatch(hold.role()::equals), rule, holds);
+            tally.countIf(
+                    hold.role().equals(Role.READ) ? RecipeEvent.SHARED_READ : RecipeEvent.SHARED_PERMITS,
+                    same.size() > 1);
         }
     }
 
@@ -180,5 +206,10 @@ final class Holds {
     boolean exists(Bytes key) {
         Revisions.Row row = world.revisions().at(key, world.revisions().last());
         return row != null && !row.tombstone();
+    }
+
+    boolean hasValue(Bytes key, Bytes value) {
+        return world.revisions().range(KeyRange.single(key), world.revisions().last()).stream()
+                .anyMatch(found -> found.value().equals(value));
     }
 }

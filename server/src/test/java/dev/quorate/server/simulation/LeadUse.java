@@ -3,6 +3,7 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.Claim;
+import dev.quorate.recipe.Role;
 import dev.quorate.recipe.StandingClaim;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,7 +28,7 @@ final class LeadUse implements Use {
 
     private CompletionStage<?> run(Claim claim) {
         app.require(term == null, "a leader task never runs twice in one client");
-        holds.acquired(app, NAME, claim);
+        holds.acquired(app, NAME, Role.LOCK, claim);
         app.tally.count(RecipeEvent.TERM);
         term = claim;
         hasLed = true;

@@ -3,24 +3,23 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.Claim;
+import dev.quorate.recipe.Role;
 
 /** Waits for a lock, writes under its guard for some time, also after a loss, and releases it. */
 final class LockUse implements Use {
     private final Application app;
     private final Holds holds;
     private final String name;
+    private final Role role;
     private Claim claim;
     private final int repeats;
     private boolean acquired;
     private boolean closed;
     private boolean ended;
 
-    LockUse(Application app, Holds holds, String name) {
-        this(app, holds, name, 0);
-    }
-
-    /** Starts a series of brief holds, which makes the client grant its leases in batches. */
-    LockUse(Application app, Holds holds, String name, int repeats) {
+    /** With repeats, starts a series of brief holds, which makes the client grant its leases in batches. */
+    LockUse(Application app, Holds holds, String name, Role role, int repeats) {
+        this.role = role;
         this.repeats = repeats;
         this.app = app;
         this.holds = holds;
@@ -35,15 +34,15 @@ final class LockUse implements Use {
 
     private Claim enqueue() {
         Bytes value = holds.newValue();
-        Claim next = app.claims.enqueue(app.services, Bytes.utf8(name), value);
+        Claim next = app.claims.enqueue(app.services, Bytes.utf8(name), role, value);
         var _ = next.revoked().thenRun(() -> holds.released(value));
-        var _ = next.acquired().thenRun(() -> holds.acquired(app, name, next));
+        var _ = next.acquired().thenRun(() -> holds.acquired(app, name, role, next));
         app.when(next.acquired(), (key, failure) -> {
             if (closed) {
                 return;
             } else if (failure == null) {
                 acquired = true;
-                holds.write(app, name, next);
+                write();
                 work();
             } else {
                 app.require(Claim.isExpiry(failure), "a waiter fails only if it has lost its key or lease", failure);
@@ -53,6 +52,12 @@ final class LockUse implements Use {
         return next;
     }
 
+    private void write() {
+        if (role.equals(Role.LOCK)) {
+            holds.write(app, name, claim);
+        }
+    }
+
     private void work() {
         if (repeats == 0) {
             app.process.after(workMillis(app), this::close);
@@ -60,14 +65,14 @@ final class LockUse implements Use {
             app.when(holds.evict(app, claim.key()), (deleted, failure) -> close());
         } else {
             close();
-            app.uses.add(new LockUse(app, holds, name, repeats - 1));
+            app.uses.add(new LockUse(app, holds, name, role, repeats - 1));
         }
     }
 
     @Override
     public void act() {
         if (acquired) {
-            holds.write(app, name, claim);
+            write();
         } else if (app.world.dice(30) == 0) {
             close();
         }
@@ -116,6 +121,6 @@ final class LockUse implements Use {
 
     @Override
     public String toString() {
-        return "lock " + name + (closed ? " closed" : acquired ? " acquired" : " waiting");
+        return "lock " + name + role.suffix() + (closed ? " closed" : acquired ? " acquired" : " waiting");
     }
 }

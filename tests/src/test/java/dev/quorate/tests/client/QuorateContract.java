@@ -79,6 +79,13 @@ abstract class QuorateContract {
     }
 
     @Nested
+    class Sharing extends SharingCases {
+        Sharing() {
+            super(QuorateContract.this);
+        }
+    }
+
+    @Nested
     class Receipts extends ReceiptCases {
         Receipts() {
             super(QuorateContract.this);
