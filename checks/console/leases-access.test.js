@@ -27,6 +27,15 @@ test('the views of leases and of access', async (t) => {
     assert.equal(await page.locator('main img').count(), 0);
   }
 
+  await t.test('shows all permits that hold, up to their limit', async () => {
+    for (const id of ['a1', 'a2', 'a3']) await member.put(`exports/${id}.permit-2`, '');
+    await member.put('exports/a4.read', '');
+    await open('#/leases?lock=exports');
+    await page.getByRole('cell', { name: 'waits (2)' }).waitFor();
+    assert.deepEqual((await rows('Lock or election')).map(([state]) => state), ['holds', 'holds', 'waits (1)', 'waits (2)']);
+    await member.call('/v3/kv/deleterange', { key: base64('exports/'), range_end: base64('exports0') });
+  });
+
   await t.test('shows the holder of a lock and its waiter, by create revision', async () => {
     const [holder, waiter] = ['9223372036854775807', '-17']; // the waiter has the lower key
     await Promise.all([grant(holder), grant(waiter), member.put('no-lock/abc', '')]);

@@ -1,5 +1,5 @@
-// Locks and elections. Each participant has the key NAME/LEASE, with its lease id in hexadecimal digits. The key with
-// the lowest create revision holds the lock, or leads.
+// Locks and elections. Each participant has the key NAME/LEASE, with its lease id in hexadecimal digits. A reader's key
+// ends with .read, and a permit's with .permit-LIMIT. The keys with the lowest create revisions hold, or lead.
 import { call } from "./api.js";
 import { display, fromBase64, isBinary, keyLink, parse, prefixEnd, textOf, toBase64 } from "./bytes.js";
 import { fill, h, repeat } from "./dom.js";
@@ -14,6 +14,7 @@ const QUEUE_KEYS = 50;
 const SORTED_KEYS_MAX = 1000;
 const VALUE_CHARACTERS = 100;
 const SLASH = 0x2f;
+const ROLE = /\.(?:read|permit-([1-9]\d*))$/;
 
 /** @param {string} id hexadecimal */
 export const leaseLink = (id) => h("a", { href: `#/leases?lease=${id}` }, h("code", {}, id));
@@ -24,7 +25,7 @@ export const lockLink = (name) => h("a", { href: `#/leases?lock=${encodeURICompo
 /** Returns the name and the lease, if a key has the form of a participant's. @param {Uint8Array} key */
 export function participant(key) {
   const slash = key.lastIndexOf(SLASH);
-  const lease = new TextDecoder().decode(key.subarray(slash + 1));
+  const lease = new TextDecoder().decode(key.subarray(slash + 1)).replace(ROLE, "");
   return slash >= 0 && /^-?[1-9a-f][0-9a-f]{0,15}$/.test(lease) ? { name: key.subarray(0, slash), lease } : undefined;
 }
 
@@ -74,6 +75,15 @@ export function lockSearch(initial, signal) {
   return h("div", {}, form, note("A user must be allowed to read all keys that begin with this text."), results);
 }
 
+/** Returns how many keys at the front of a queue hold. @param {KeyValue[]} kvs */
+function holders(kvs) {
+  const roles = kvs.map((kv) => ROLE.exec(new TextDecoder().decode(fromBase64(kv.key))));
+  const [first] = roles;
+  if (!first) return 1;
+  const other = roles.findIndex((role) => role?.[0] !== first[0]);
+  return Math.min(other < 0 ? roles.length : other, Number(first[1] ?? Infinity));
+}
+
 /** @param {Uint8Array} name @param {AbortSignal} signal */
 async function queue(name, signal) {
   const prefix = Uint8Array.from([...name, SLASH]);
@@ -86,11 +96,12 @@ async function queue(name, signal) {
   /** @type {{kvs: KeyValue[]}} */
   const { kvs } = await call("/v3/kv/range",
     { ...range, revision: header.revision, sort_target: "CREATE", sort_order: "ASCEND", limit: QUEUE_KEYS }, signal);
+  const holding = holders(kvs);
   const rows = kvs.map((kv, place) => {
     const [key, value] = [fromBase64(kv.key), fromBase64(kv.value ?? "")];
     const text = (!isBinary(value) && textOf(value)) || display(value);
     return [
-      place === 0 ? h("strong", { class: "good" }, "holds") : `waits (${place})`,
+      place < holding ? h("strong", { class: "good" }, "holds") : `waits (${place - holding + 1})`,
       h("a", { href: keyLink(key) }, display(key)),
       kv.lease ? leaseLink(hex(kv.lease)) : h("span", { class: "bad" }, "none: never expires"),
       number(kv.create_revision),
@@ -98,7 +109,7 @@ async function queue(name, signal) {
     ];
   });
   const others = Number(count) - kvs.length;
-  return [table(["State", "Key", "Lease", "Create revision", "Value"], rows), note(others ? `Also waiting: ${number(others)}.` : "")];
+  return [table(["State", "Key", "Lease", "Create revision", "Value"], rows), note(others ? `${holding < kvs.length ? "Also waiting" : "Further keys"}: ${number(others)}.` : "")];
 }
 
 /** Shows who holds and awaits a lock, and keeps that current. @param {Uint8Array} name @param {AbortSignal} signal */
@@ -106,5 +117,5 @@ export function lockQueue(name, signal) {
   const body = h("div", {}, note("Loading…"));
   repeat(2000, signal, async () => update(body, ...await queue(name, signal).catch((error) => [failure("show this lock", error)])));
   return section(`Lock or election ${display(name)}`,
-    note("The oldest key holds the lock, or leads the election. The others follow in this order."), body);
+    note("The oldest key holds the lock, or leads the election. Readers and permits hold together. The others follow in this order."), body);
 }
