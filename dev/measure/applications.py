@@ -40,10 +40,13 @@ SETUPS = {"servers": "servers", "embedded": "embedded members"}
 LOADS: dict[str, tuple[int, str, Figure]] = {
     "lock": (600, "lock and unlock, p50", P50),
     "handover": (900, "hand-overs of one lock", THROUGHPUT),
+    "permit": (900, "hand-overs of 4 permits", THROUGHPUT),
+    "read": (900, "hand-overs, 9 reads to 1 write", THROUGHPUT),
     "put": (12_000, "puts of 64 threads", THROUGHPUT),
     "callback": (600, "write to callback, p50", P50),
     "counter": (600, "increments of one counter", THROUGHPUT),
 }
+NOT_IN_JETCD = ("permit", "read")
 BENCH = TOP / "dev/measure/bench/target"
 ANSWER_LIMIT = 300  # seconds
 WARM_LOCKS = 20_000  # before the warm rows; a server's JVM optimizes a method after 16,384 calls
@@ -110,6 +113,9 @@ class Application:
         log = (self.root / "application.log").read_text(errors="replace")[-1500:]
         raise Failure(f"the application of {self.system} has ended or does not answer; its log ends:\n{log}")
 
+    def has(self, load: str) -> bool:
+        return self.system != "etcd" or load not in NOT_IN_JETCD
+
     def run(self, load: str, count: int = 0) -> Figures:
         """Adds the CPU milliseconds per operation, of the application and of the servers."""
         count, before = count or LOADS[load][0], pair.usage()
@@ -121,7 +127,7 @@ class Application:
 
 def take_turns(applications: list[Application], setup: str, age: str, results: Results) -> None:
     for load, (_, _, figure) in LOADS.items():
-        for application in applications:
+        for application in (one for one in applications if one.has(load)):
             await_quiet([pid for other in applications if other is not application for pid in other.pids])
             figures = application.run(load)
             results[setup, age, load].setdefault(application.system, []).append(figures[figure.key])
@@ -144,7 +150,7 @@ def measure(setup: str, options: argparse.Namespace, programs: dict[str, Side], 
                 for application in applications:
                     for _ in range(WARM_LOCKS // 2000):  # each part must end within ANSWER_LIMIT
                         application.run("lock", 2000)
-                    for load in list(LOADS) * options.warm_up:
+                    for load in list(filter(application.has, LOADS)) * options.warm_up:
                         application.run(load)
                 for _ in range(options.runs):
                     take_turns(applications, setup, "warm", results)

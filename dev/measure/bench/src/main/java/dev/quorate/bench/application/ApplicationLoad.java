@@ -19,7 +19,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -35,6 +34,8 @@ public final class ApplicationLoad {
     private static final int VALUE_BYTES = 256;
     private static final int WRITERS = 64;
     private static final int CONTENDERS = 12;
+    private static final int SHARERS = 48;
+    private static final int PERMITS = 4;
     private static final String COUNTER = "/counter";
     private static final ExecutorService THREADS = Executors.newCachedThreadPool();
 
@@ -48,7 +49,7 @@ public final class ApplicationLoad {
     private final List<Callable<AutoCloseable>> ownLocks;
     private final List<Callable<AutoCloseable>> sharedLocks;
     private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
-    private final AtomicBoolean locked = new AtomicBoolean();
+    private final AtomicInteger holding = new AtomicInteger();
     private long sequence;
     private long increments;
 
@@ -131,7 +132,13 @@ public final class ApplicationLoad {
                         1,
                         count,
                         (thread, number) -> ownLocks.get(number % 3).call().close());
-            case "handover" -> repeat(CONTENDERS, count, (thread, number) -> holdAlone(sharedLocks.get(thread)));
+            case "handover" -> repeat(CONTENDERS, count, (thread, number) -> hold(sharedLocks.get(thread), 1, 1));
+            case "permit" ->
+                repeat(
+                        SHARERS,
+                        count,
+                        (thread, number) -> hold(sharing(thread).permit("/permits", PERMITS), 1, PERMITS));
+            case "read" -> repeat(SHARERS, count, (thread, number) -> readOrWrite(sharing(thread), number % 10 == 0));
             case "pass" -> passes(count);
             case "put" -> repeat(WRITERS, count, (thread, number) -> putAnywhere(instance(thread)));
             case "callback" -> callbacks(count);
@@ -157,12 +164,20 @@ public final class ApplicationLoad {
         }
     }
 
-    private void holdAlone(Callable<AutoCloseable> lock) throws Exception {
+    private Sharing sharing(int number) {
+        return (Sharing) instances.get(number % 3);
+    }
+
+    private void readOrWrite(Sharing instance, boolean writes) throws Exception {
+        hold(instance.readWriteLock("/read", writes), writes ? SHARERS : 1, SHARERS);
+    }
+
+    private void hold(Callable<AutoCloseable> lock, int weight, int capacity) throws Exception {
         AutoCloseable hold = lock.call();
-        if (locked.getAndSet(true)) {
-            throw new IllegalStateException("the lock has two holders");
+        if (holding.addAndGet(weight) > capacity) {
+            throw new IllegalStateException("the lock has too many holders");
         }
-        locked.set(false);
+        holding.addAndGet(-weight);
         hold.close();
     }
 

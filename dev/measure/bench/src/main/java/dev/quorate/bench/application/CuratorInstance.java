@@ -17,12 +17,14 @@ import org.apache.curator.framework.recipes.atomic.DistributedAtomicLong;
 import org.apache.curator.framework.recipes.cache.CuratorCache;
 import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
+import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.apache.curator.retry.BoundedExponentialBackoffRetry;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.apache.zookeeper.server.embedded.ZooKeeperServerEmbedded;
 
 /** An instance that uses ZooKeeper through Curator. */
-final class CuratorInstance implements Instance {
+final class CuratorInstance implements Instance, Sharing {
     /** The random pause after a lost increment, which grows from 10 to 500 ms. Curator allows at most 29 retries. */
     private static final RetryPolicy AFTER_CONFLICT = new BoundedExponentialBackoffRetry(10, 500, 29);
 
@@ -104,5 +106,20 @@ final class CuratorInstance implements Instance {
                         .build());
         cache.start();
         ready.await();
+    }
+
+    @Override
+    public Callable<AutoCloseable> permit(String name, int limit) {
+        return new InterProcessSemaphoreV2(client, name, limit)::acquire;
+    }
+
+    @Override
+    public Callable<AutoCloseable> readWriteLock(String name, boolean writes) {
+        InterProcessReadWriteLock both = new InterProcessReadWriteLock(client, name);
+        InterProcessMutex side = writes ? both.writeLock() : both.readLock();
+        return () -> {
+            side.acquire();
+            return side::release;
+        };
     }
 }

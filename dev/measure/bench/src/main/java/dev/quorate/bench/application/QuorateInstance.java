@@ -9,7 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
 /** An instance that uses Quorate's library. */
-record QuorateInstance(Quorate store) implements Instance {
+record QuorateInstance(Quorate store) implements Instance, Sharing {
     static Instance connect(int port) {
         return new QuorateInstance(Quorate.open("http://127.0.0.1:" + port));
     }
@@ -52,5 +52,15 @@ record QuorateInstance(Quorate store) implements Instance {
                 key,
                 changes ->
                         changes.forEach(change -> callback.accept(change.bytes().toArray())));
+    }
+
+    @Override
+    public Callable<AutoCloseable> permit(String name, int limit) {
+        return () -> store.permit(name, limit);
+    }
+
+    @Override
+    public Callable<AutoCloseable> readWriteLock(String name, boolean writes) {
+        return () -> writes ? store.lock(name) : store.readLock(name);
     }
 }
