@@ -59,7 +59,8 @@ public interface Hold extends AutoCloseable {
 
     /**
      * Changes the value of the key, which {@link Quorate#leader(String)}, {@link Quorate#holder(String)} or, for a
-     * claimed key, any read shows. The key keeps its lease and its token.
+     * claimed key, any read shows. The key keeps its lease and its token. A leader's next term begins with the value of
+     * its campaign again.
      *
      * @throws HoldLostException if the hold is lost; nothing is written
      * @throws IllegalStateException if it is closed

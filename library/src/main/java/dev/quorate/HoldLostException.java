@@ -3,7 +3,7 @@ package dev.quorate;
 
 import org.apiguardian.api.API;
 
-/** A {@link Hold} was lost before it was closed, so another holder may have worked at the same time. */
+/** A {@link Hold} was lost before it was closed or changed, so another holder may have worked at the same time. */
 @API(status = API.Status.STABLE)
 public final class HoldLostException extends QuorateException {
     private static final long serialVersionUID = 1L;

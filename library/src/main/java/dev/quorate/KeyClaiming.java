@@ -2,6 +2,7 @@
 package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.error.EtcdError;
 import dev.quorate.recipe.Claim;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
@@ -30,18 +31,32 @@ final class KeyClaiming {
             }
             return Optional.ofNullable(hold);
         } catch (InterruptedException e) {
-            claim.release();
-            throw Context.interrupted(e, claim.wasSent());
+            throw Context.interrupted(e, giveUp(claim, context));
         } catch (TimeoutException _) {
-            claim.release();
-            throw context.timeout(claim.wasSent());
+            throw context.timeout(giveUp(claim, context));
         } catch (QuorateException e) {
             context.requireOpen();
-            throw e;
+            if (e.is(EtcdError.MUTEX_SESSION_EXPIRED)) { // the outage has outlasted the lease
+                throw context.timeout(giveUp(claim, context));
+            }
+            throw e.is(EtcdError.STOPPED) && claim.wasSent()
+                    ? new UnknownOutcomeException(Context.IN_DOUBT + e.getMessage(), e.getCause(), false)
+                    : e;
         } finally {
             if (hold == null) {
                 scope.close(0);
             }
         }
+    }
+
+    /**
+     * Returns whether the key may have been written. Waits briefly for its deletion, or a retry would find it taken.
+     */
+    private static boolean giveUp(Claim claim, Context context) {
+        claim.release();
+        if (claim.wasSent()) {
+            context.client().cleanup.await(claim.revoked(), Locking.ANSWER_NANOS);
+        }
+        return claim.wasSent();
     }
 }

@@ -17,7 +17,7 @@ final class Locking {
     private static final long CLEANUP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** Time that the store gets to answer, however short the wait is. Otherwise a free lock could be out of reach. */
-    private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** The same from the first lock call of a remote client on, which may have to load classes, connect and log in. */
     private static final long FIRST_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -64,28 +64,12 @@ final class Locking {
     }
 
     private @Nullable Hold acquire(Bytes name, long waitNanos) throws InterruptedException {
-        Client client = context.client();
-        long firstNanos = client.firstLockNanos(startNanos);
-        long leastNanos =
-                Math.max(ANSWER_NANOS, client.store.remote() ? firstNanos - startNanos + FIRST_ANSWER_NANOS : 0);
-        LockQueues.Target lock = new LockQueues.Target(
-                context.storedKey(Bytes.EMPTY),
-                name,
-                PROCESS_NAME,
-                role,
-                role.sharesClaims(waitNanos > 0) ? null : this);
-        LockQueues.Waiter waiter =
-                scope.claims.await(client.lockQueues, lock, context.services(), () -> left(waitNanos) > 0);
-        try {
-            awaitAnswer(waiter, waitNanos, waitNanos == 0 ? client.limitNanos : leastNanos);
-            context.await(waiter.ended(), left(waitNanos));
-        } catch (TimeoutException e) {
-            // A lock that has arrived meanwhile is still taken: under load, the first waiter is always at its timeout.
-        } catch (QuorateException e) {
-            context.requireOpen();
-            throw e;
+        // A shared claim gets one permit at a time, so a limited wait could end although permits are free.
+        boolean triesAlone = role.isPermit() && waitNanos > 0 && waitNanos < Long.MAX_VALUE;
+        Claim claim = triesAlone ? await(name, waitNanos, false) : null;
+        if (claim == null && (!triesAlone || left(waitNanos) > 0)) {
+            claim = await(name, waitNanos, waitNanos > 0);
         }
-        Claim claim = waiter.leave();
         scope.user =
                 claim == null ? null : Thread.currentThread(); // before the check, so that a close sees one of them
         context.requireOpen();
@@ -94,6 +78,28 @@ final class Locking {
         }
         var _ = claim.revoked().whenComplete((done, failure) -> scope.close(0));
         return new ClaimHold(claim, scope);
+    }
+
+    /** @param waits whether to wait for other holders, and not only for the store */
+    private @Nullable Claim await(Bytes name, long waitNanos, boolean waits) throws InterruptedException {
+        Client client = context.client();
+        long firstNanos = client.firstLockNanos(startNanos);
+        long leastNanos =
+                Math.max(ANSWER_NANOS, client.store.remote() ? firstNanos - startNanos + FIRST_ANSWER_NANOS : 0);
+        LockQueues.Target lock = new LockQueues.Target(
+                context.storedKey(Bytes.EMPTY), name, PROCESS_NAME, role, role.sharesClaims(waits) ? null : this);
+        LockQueues.Waiter waiter =
+                scope.claims.await(client.lockQueues, lock, context.services(), () -> waits && left(waitNanos) > 0);
+        try {
+            awaitAnswer(waiter, waitNanos, waitNanos == 0 ? client.limitNanos : leastNanos);
+            context.await(waiter.ended(), waits ? left(waitNanos) : 0);
+        } catch (TimeoutException e) {
+            // A lock that has arrived meanwhile is still taken: under load, the first waiter is always at its timeout.
+        } catch (QuorateException e) {
+            context.requireOpen();
+            throw e;
+        }
+        return waiter.leave();
     }
 
     /**

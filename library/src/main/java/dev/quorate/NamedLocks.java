@@ -73,7 +73,7 @@ public final class NamedLocks {
     /**
      * Returns the hold with which this thread owns the lock with a name, to fence writes or to learn of a loss. It is
      * empty if this thread has not locked it. Only {@code unlock} gives it up, so its {@code close} throws
-     * {@link IllegalStateException}.
+     * {@link IllegalStateException}, and it outlasts an invalid time for {@code expireAfter}.
      */
     public Optional<Hold> hold(String name) {
         return Optional.ofNullable(held.get(new Owner(inStore(name), Thread.currentThread())))

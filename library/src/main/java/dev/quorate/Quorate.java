@@ -360,8 +360,9 @@ public interface Quorate extends AutoCloseable {
      * background. A wait for a turn behind other calls of this client counts towards the timeout, but not towards the
      * 500 ms or 3 s that the store gets to answer.
      *
-     * @param wait zero or less not to wait for another holder or waiter. Such a call takes no place in the queue. It
-     *     gives the store the {@linkplain QuorateBuilder#timeLimit time limit} to answer, and 2 s to delete its key
+     * @param wait zero or less not to wait for another holder or waiter. Such a call leaves the queue at once if it is
+     *     not granted. It gives the store the {@linkplain QuorateBuilder#timeLimit time limit} to answer, and 2 s to
+     *     delete its key
      * @return empty if the lock was not free in time, or the store has not answered within a wait that is shorter than
      *     the time limit
      * @throws QuorateException if the store has not answered within the time limit, or the call has waited for its turn
@@ -376,12 +377,13 @@ public interface Quorate extends AutoCloseable {
 
     /**
      * Waits for a read lock. Any number of readers hold together, and {@link #lock(String)} with the same name is the
-     * write lock, as is {@code etcdctl lock}. A reader waits for all earlier holders and waiters that are no readers,
-     * so no writer starves.
+     * write lock, as is {@code etcdctl lock}. A reader waits for all earlier keys that are no readers, so no writer
+     * starves. The writers of one client wait with one key, and take turns with the readers.
      *
      * <p>Read locks are not reentrant: a holder that asks for a second one waits behind any writer that waits for the
      * first. Nor can a hold be upgraded or downgraded. Each reader has a key {@code NAME/LEASE.read}, also while it
-     * waits. Otherwise the rules of {@link #lock(String)} apply.
+     * waits, and reads those of the readers ahead of it, so thousands at one time make it slow. Otherwise the rules of
+     * {@link #lock(String)} apply.
      */
     default Hold readLock(String name) throws InterruptedException {
         return readLock(Arguments.utf8(name, "name"));
@@ -400,11 +402,12 @@ public interface Quorate extends AutoCloseable {
 
     /**
      * Waits for a permit of a semaphore. Each call counts, also on one thread. A permit waits until fewer than
-     * {@code limit} permits precede it, and for all earlier locks and read locks of the name. Its key is
-     * {@code NAME/LEASE.permit-LIMIT}. Otherwise the rules of {@link #lock(String)} apply.
+     * {@code limit} permits precede it, and for all earlier keys of locks and read locks with that name. The callers of
+     * one client wait with one key. Its key is {@code NAME/LEASE.permit-LIMIT}. Otherwise the rules of
+     * {@link #lock(String)} apply.
      *
      * @param limit the number of permits, which is positive, and the same in all clients
-     * @throws QuorateException also if an earlier holder or waiter has another limit
+     * @throws QuorateException also if the semaphore is in use with another limit
      */
     default Hold permit(String name, int limit) throws InterruptedException {
         return permit(Arguments.utf8(name, "name"), limit);
@@ -427,10 +430,12 @@ public interface Quorate extends AutoCloseable {
      *
      * <p>Closing the hold deletes the key that this call has created, also if it was overwritten, but no later key of
      * that name. Change the value with {@link Hold#publish(String)}, because a {@code put} makes the key outlast a
-     * crash of this process.
+     * crash of this process. Close the hold before the store, because a {@link #close} by another thread leaves the key
+     * until its TTL has passed.
      *
      * @return empty if the key exists
-     * @throws UnknownOutcomeException if the key may have been written; the client then deletes it
+     * @throws UnknownOutcomeException if the key may have been written; the client deletes it as soon as it can, and
+     *     until then a retry is empty
      */
     default Optional<Hold> tryClaim(String key, String value) {
         return tryClaim(Arguments.key(key), Arguments.utf8(value, "value"));

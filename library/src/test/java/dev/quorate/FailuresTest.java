@@ -292,4 +292,13 @@ class FailuresTest {
                 .isThrownBy(() -> Quorate.open("https://localhost:1"))
                 .withMessageContaining("dev.quorate:quorate-client");
     }
+
+    @Test
+    void aClaimHasAnUnknownOutcomeIfItsLeaseOrItsMemberEndsAfterTheWrite() {
+        var granted = new LeaseGrantResponse(HEADER, 1, 10);
+        for (EtcdError end : List.of(EtcdError.LEASE_NOT_FOUND, EtcdError.STOPPED)) {
+            Quorate store = patient(granted, EtcdError.TIMEOUT, end, end);
+            assertThatExceptionOfType(UnknownOutcomeException.class).isThrownBy(() -> store.tryClaim("id", "a"));
+        }
+    }
 }

@@ -188,6 +188,7 @@ final class QueuePlace {
             } else if (!first.get()
                     && remaining.removeIf(key -> deleted.contains(key.key()))
                     && role.isGranted(remaining)) {
+                remaining.clear(); // this listener lasts as long as the hold
                 if (work.nanos() - readNanos > RECENT_NANOS) {
                     unconfirmed.set(true);
                 } else {
@@ -214,7 +215,7 @@ final class QueuePlace {
                 ? Optional.of(ahead.get(AHEAD_MAX - 1)) // with its deletion, the own key comes near the front
                 : ahead.stream().filter(key -> !role.isRoleOf(key)).findFirst();
         if (marker.isPresent()) {
-            return pool.awaitDeletion(marker.get().key(), revision);
+            return pool.awaitDeletion(marker.get().key().compact(), revision);
         }
         Set<Bytes> nearest =
                 ahead.stream().limit(role.limit()).map(KeyValue::key).collect(Collectors.toSet());

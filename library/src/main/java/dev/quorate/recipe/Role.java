@@ -6,6 +6,7 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.KeyValue;
 import java.util.Collection;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apiguardian.api.API;
@@ -48,20 +49,29 @@ public record Role(String suffix, long limit) {
         return equals(of(key.key()));
     }
 
-    boolean isPermit() {
+    public boolean isPermit() {
         return suffix.startsWith(PERMIT);
     }
 
-    /** Fails for a permit behind one with another limit, since neither limit could be kept. */
-    void requireOneLimit(Collection<KeyValue> ahead) {
-        for (KeyValue key : ahead) {
-            Role other = isPermit() ? of(key.key()) : this;
-            if (other.isPermit() && other.limit != limit) {
-                throw new EtcdException(
-                        StatusCode.FAILED_PRECONDITION,
-                        "the semaphore is in use with a limit of " + other.limit + " instead of " + limit
-                                + "; use one limit in all clients, and change it only while no permit is held");
-            }
+    /**
+     * Fails for a permit behind one with another limit, since neither limit could be kept. The oldest permit decides,
+     * because a later one with another limit is about to fail itself.
+     *
+     * @param ahead the nearest first
+     */
+    void requireOneLimit(List<KeyValue> ahead) {
+        Role oldest = !isPermit()
+                ? this
+                : ahead.reversed().stream()
+                        .map(key -> of(key.key()))
+                        .filter(Role::isPermit)
+                        .findFirst()
+                        .orElse(this);
+        if (oldest.limit != limit) {
+            throw new EtcdException(
+                    StatusCode.FAILED_PRECONDITION,
+                    "the semaphore is in use with a limit of " + oldest.limit + " instead of " + limit
+                            + "; use one limit in all clients, and change it only while no permit is held");
         }
     }
 

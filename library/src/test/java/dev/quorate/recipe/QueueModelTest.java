@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +38,7 @@ class QueueModelTest {
     private boolean disturbed;
 
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({"1, 10, 45", "3, 5, 20", "12, 0, 0", "12, 3, 3", "20, 0, 0", "2, 2, 98"})
     void grantsEachWaiterAsSoonAsTheRuleLetsIt(int limit, int writersPercent, int readersPercent) {
         for (int step = 0; step < 1500; step++) {
@@ -50,6 +52,7 @@ class QueueModelTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({"2, 20, 40", "10, 3, 3"})
     void excludesUnderFaults(int limit, int writersPercent, int readersPercent) {
         for (int seed = 0; seed < 4; seed++) {
@@ -78,6 +81,18 @@ class QueueModelTest {
                     .hasMessageContainingAll("limit of 2", "3");
             assertThat(store.keys).hasSize(1);
         }
+    }
+
+    @Test
+    void waitsBehindAPermitThatIsAboutToFailForItsLimit() {
+        call(Role.permit(2), true);
+        Runnable removal = store.delayNext("revoke");
+        call(Role.permit(3), true);
+        Call right = call(Role.permit(2), true);
+        assertThat(right.waiter.ended()).isNotDone();
+
+        removal.run();
+        assertThat(right.waiter.ended()).isCompleted();
     }
 
     @Test

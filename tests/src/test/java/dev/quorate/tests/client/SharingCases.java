@@ -105,6 +105,24 @@ abstract class SharingCases extends QuorateCases {
     }
 
     @Test
+    void aLimitedWaitGetsAFreePermitOrQueuesForOne() throws Exception {
+        List<FutureTask<Optional<Hold>>> calls = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            calls.add(new FutureTask<>(() -> own.tryPermit("m", 6, Duration.ofSeconds(30))));
+            new Thread(calls.getLast()).start();
+        }
+        List<Hold> holds = new ArrayList<>();
+        for (FutureTask<Optional<Hold>> call : calls) {
+            holds.add(call.get().orElseThrow());
+        }
+        assertThat(own.tryPermit("m", 6, Duration.ofMillis(50))).isEmpty();
+        FutureTask<Hold> waiter =
+                queued(() -> own.tryPermit("m", 6, Duration.ofSeconds(30)).orElseThrow());
+        holds.forEach(Hold::close);
+        waiter.get().close();
+    }
+
+    @Test
     void aClaimTakesOnlyAMissingKeyAndDeletesOnlyItsOwn() throws Exception {
         Hold first = own.tryClaim("id/1", "a").orElseThrow();
         assertThat(own.tryClaim("id/1", "b")).isEmpty();
