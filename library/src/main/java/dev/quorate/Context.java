@@ -97,6 +97,11 @@ final class Context {
         return namespace.of(client.store.withTimeLimit(Duration.ofNanos(nanos))).kv();
     }
 
+    /** Returns the services for the probes of the connection. */
+    Services probedServices() {
+        return namespace.of(client.store.probed());
+    }
+
     /** Begins a call, whose waits for a turn end when this is closed. */
     Turns.Place place() {
         return client.turns.place(closure);

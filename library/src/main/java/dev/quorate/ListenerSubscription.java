@@ -22,12 +22,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The user's side of a watch or a view: calls the listener on the executor, and reports the end there. Thread-safe. */
+/**
+ * The user's side of a subscription with a listener: calls that on the executor, and reports the end there.
+ * Thread-safe.
+ */
 final class ListenerSubscription implements Subscription, Tracked {
     /** Is never called, so that a view without a listener does not depend on a free thread of the executor. */
     static final Consumer<List<Change>> NO_LISTENER = changes -> {};
 
     private static final String REMEDY = "remove the cause and open it again";
+    private static final String GOES_ON = "goes on, although its listener has thrown an exception";
 
     /** How a listener gets its changes, and what follows if it throws an exception. */
     enum Mode {
@@ -55,6 +59,7 @@ final class ListenerSubscription implements Subscription, Tracked {
     private volatile @Nullable Thread caller;
     private volatile @Nullable Throwable thrown; // by the listener
     private volatile Runnable recovery = () -> {};
+    private CompletableFuture<?> lastPost = CompletableFuture.completedFuture(null); // guarded by this
 
     ListenerSubscription(Context context, Consumer<List<Change>> listener, WorkLog log, Mode mode) {
         this.context = context;
@@ -62,6 +67,11 @@ final class ListenerSubscription implements Subscription, Tracked {
         this.mode = mode;
         this.listener = Arguments.present(listener, "listener");
         context.track(this);
+    }
+
+    /** Returns a subscription whose listener gets no changes of keys, but is called through {@link #post}. */
+    static ListenerSubscription ofPosts(Context context, WorkLog log) {
+        return new ListenerSubscription(context, NO_LISTENER, log, Mode.FOLLOW);
     }
 
     /** Starts a watch, and returns when its watcher exists. */
@@ -186,17 +196,34 @@ final class ListenerSubscription implements Subscription, Tracked {
         }
     }
 
+    /** Calls a listener on the executor, after the earlier posts. An exception is only logged. */
+    synchronized void post(Runnable call) {
+        Runnable logged = () -> {
+            Exception failure = attempt(call);
+            if (failure != null) {
+                log.warn(GOES_ON, failure);
+            }
+        };
+        lastPost = lastPost.whenCompleteAsync((_, _) -> runAsListener(logged), context.executor());
+    }
+
     private void call(List<Event> events) {
-        caller = Thread.currentThread();
-        boolean wasExempt = Turns.isExempt(); // this may run within another listener
-        try {
-            Turns.setExempt(true); // or the listener would fall behind by a whole queue of calls for each change
+        runAsListener(() -> {
             List<Change> changes = events.stream().map(Change::of).toList();
             if (mode == Mode.WATCH) {
                 callByRevision(changes);
             } else {
                 callView(changes);
             }
+        });
+    }
+
+    private void runAsListener(Runnable calls) {
+        caller = Thread.currentThread();
+        boolean wasExempt = Turns.isExempt(); // this may run within another listener
+        try {
+            Turns.setExempt(true); // or the listener would fall behind by a whole queue of calls for each change
+            calls.run();
         } catch (Throwable e) { // also a checked exception of another JVM language
             thrown = e;
             FullHeap.note(e);
@@ -219,16 +246,16 @@ final class ListenerSubscription implements Subscription, Tracked {
     }
 
     private void callView(List<Change> changes) {
-        Exception failure = attempt(changes);
+        Exception failure = attempt(() -> listener.accept(changes));
         if (failure == null) {
             return;
         }
         boolean named = false;
         for (Change change : mode == Mode.VIEW ? changes : List.<Change>of()) {
-            Exception again = attempt(List.of(change));
+            Exception again = attempt(() -> listener.accept(List.of(change)));
             if (again != null) {
                 String key = WorkLog.quote(context.storedKey(change.keyBytes()).toUtf8());
-                String text = "goes on, although its listener has thrown an exception for the key " + key;
+                String text = GOES_ON + " for the key " + key;
                 if (named) { // one stack trace is enough
                     log.warn(text + ": " + FailureText.of(again));
                 } else {
@@ -238,14 +265,14 @@ final class ListenerSubscription implements Subscription, Tracked {
             }
         }
         if (!named) {
-            log.warn("goes on, although its listener has thrown an exception", failure);
+            log.warn(GOES_ON, failure);
         }
     }
 
-    private @Nullable Exception attempt(List<Change> changes) {
+    private @Nullable Exception attempt(Runnable call) {
         try {
             if (!endCause.isDone()) {
-                listener.accept(changes);
+                call.run();
             }
             return null;
         } catch (Exception e) {

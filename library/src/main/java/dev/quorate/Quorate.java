@@ -328,6 +328,22 @@ public interface Quorate extends AutoCloseable {
     View follow(Bytes prefix, Consumer<View.Update> listener);
 
     /**
+     * Reports whether this client can use the store, until the result is closed. Returns at once. Each subscription
+     * probes the store with a small linearizable read, about once a second with the default TTL and up to ten times
+     * with a short one. Without a subscription, the client sends no probe.
+     *
+     * <p>A loss is reported within half of the {@linkplain QuorateBuilder#ttl TTL}, and so before the outage ends a
+     * {@link Hold}. With a TTL of 5 s or more, a pause of less than 2 s, such as an election, is no change. A long
+     * pause of this JVM counts as an outage too. The state does not replace {@linkplain Hold#guard fencing}.
+     *
+     * @param listener called with the outcome of the first probe, which has 5 s at most, and then whenever
+     *     {@link ConnectionState#connected} changes. It runs on the {@linkplain QuorateBuilder#executor executor}, one
+     *     call at a time, and may block. If it throws an exception, that is logged. An {@link Error} ends the
+     *     subscription
+     */
+    Subscription followConnection(Consumer<ConnectionState> listener);
+
+    /**
      * Waits for a lock, through any outage. The callers of one client get it in the order of their arrival, and clients
      * take turns: each has at most one waiting key in the store. A client that loses that key or its lease enters the
      * queue again. An interrupt leaves no key behind.

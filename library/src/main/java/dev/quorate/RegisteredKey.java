@@ -10,6 +10,7 @@ import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.recipe.Claim;
 import dev.quorate.recipe.StandingClaim;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,8 @@ final class RegisteredKey implements Registration {
     private volatile long lease; // the latest; 0 before the first grant
     private volatile @Nullable Claim leased; // the claim of that lease
     private volatile boolean sentEarlier; // by a claim before it
+    private final List<Runnable> returnListeners = new ArrayList<>(); // guarded by itself, like the next field
+    private long lives; // claims that have written the key
 
     private RegisteredKey(Context context, Bytes key, Bytes value) {
         this.context = context;
@@ -84,6 +87,41 @@ final class RegisteredKey implements Registration {
         context.client().registrations.put(id, this);
         var _ = claim.revoked()
                 .whenComplete((done, failure) -> context.client().registrations.remove(id));
+        var _ = claim.acquired().thenAccept(found -> {
+            if (found.kvs().get(0).lease() == id) { // otherwise the claim stands by
+                onWritten();
+            }
+        });
+    }
+
+    private void onWritten() {
+        synchronized (returnListeners) {
+            if (++lives > 1) {
+                returnListeners.forEach(Runnable::run);
+            }
+        }
+    }
+
+    @Override
+    public Subscription onReturn(Runnable listener) {
+        Arguments.present(listener, "listener");
+        ListenerSubscription subscription =
+                ListenerSubscription.ofPosts(context, context.log("the follower of the registration of", key));
+        Runnable post = () -> subscription.post(listener);
+        synchronized (returnListeners) {
+            returnListeners.add(post);
+            if (lives > 1) {
+                post.run();
+            }
+        }
+        subscription.attach(CompletableFuture.completedFuture(null), () -> over, () -> forget(post), () -> {});
+        return subscription;
+    }
+
+    private void forget(Runnable post) {
+        synchronized (returnListeners) {
+            returnListeners.remove(post);
+        }
     }
 
     /** Returns the latest open registration of a key by this client, if any. */

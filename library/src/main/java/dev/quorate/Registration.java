@@ -25,4 +25,14 @@ public interface Registration extends Subscription {
 
     /** Like {@link #set(String)}, for bytes. */
     boolean set(Bytes value);
+
+    /**
+     * Calls a listener whenever this registration has written its key again, after the key had expired or was deleted.
+     * Other clients may have seen this process as dead in between. If that has already happened, the listener is called
+     * once for it, so no lapse since the start of the registration goes unnoticed.
+     *
+     * @param listener runs by the rules of {@link Quorate#followConnection}
+     * @return ends with the registration at the latest
+     */
+    Subscription onReturn(Runnable listener);
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param closer releases the store, and returns when that is done
  * @param outage returns why there is no connection; empty if there is one
  * @param retentions asks the store's own compaction to wait for a list that is about to begin
+ * @param probed the services for probes of the connection, which fail with {@code NO_LEADER} instead of hiding it
  */
 @API(status = API.Status.INTERNAL)
 public record Store(
@@ -24,7 +25,8 @@ public record Store(
         @Nullable Function<Duration, Services> limited,
         Runnable closer,
         Supplier<String> outage,
-        Supplier<Retention> retentions) {
+        Supplier<Retention> retentions,
+        Services probed) {
     /** Keeps the revision of one list, within limits of time and size. Thread-safe. */
     public interface Retention {
         /** Notes that the list is still being read, at a revision. */
@@ -32,6 +34,16 @@ public record Store(
 
         /** Lets the compaction go on. Further calls do nothing. */
         default void release() {}
+    }
+
+    /** Creates a store whose ordinary services suit probes too. */
+    public Store(
+            Services services,
+            @Nullable Function<Duration, Services> limited,
+            Runnable closer,
+            Supplier<String> outage,
+            Supplier<Retention> retentions) {
+        this(services, limited, closer, outage, retentions, services);
     }
 
     /** Creates a store whose compaction waits for no list. */
@@ -46,6 +58,11 @@ public record Store(
     /** Returns a store inside this program. */
     public static Store embedded(Services services, Runnable closer) {
         return new Store(services, null, closer, () -> outageOf(services));
+    }
+
+    /** Returns this store with other services for probes. */
+    public Store withProbed(Services other) {
+        return new Store(services, limited, closer, outage, retentions, other);
     }
 
     /** Returns whether the services retry calls and keep the timeout themselves. */

@@ -325,7 +325,7 @@ public final class LeasedStore implements Scheduler {
         return over;
     }
 
-    void pass(long millis) {
+    public void pass(long millis) {
         long end = now + TimeUnit.MILLISECONDS.toNanos(millis);
         while (!timers.isEmpty() && timers.get(0).dueNanos <= end) {
             Timer timer = timers.remove(0);

@@ -72,7 +72,8 @@ public final class RemoteProvider implements StoreProvider {
                 services.close();
             }
         };
-        return new Store(services, services::withTimeLimit, closer, services::outage);
+        return new Store(services, services::withTimeLimit, closer, services::outage)
+                .withProbed(services.failingWithoutLeader());
     }
 
     /** Asks the code of the user, which may block, on a thread of its own. */

@@ -65,6 +65,13 @@ abstract class QuorateContract {
     }
 
     @Nested
+    class Connections extends ConnectionCases {
+        Connections() {
+            super(QuorateContract.this);
+        }
+    }
+
+    @Nested
     class Holds extends HoldCases {
         Holds() {
             super(QuorateContract.this);
