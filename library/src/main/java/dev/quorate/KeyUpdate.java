@@ -4,6 +4,7 @@ package dev.quorate;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RangeResponse;
 import dev.quorate.recipe.Receipt.Outcome;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,19 @@ final class KeyUpdate {
         Outcome ifUnchanged(PutRequest put, long revision);
     }
 
+    /** A put as it was sent, with its outcome. */
+    private record Attempt(PutRequest put, Outcome outcome) {
+        /** Returns the entry that a successful put has made of the former one, unless the transaction has read it. */
+        Entry stored(KeyValue former) {
+            if (outcome.responses().getLast() instanceof RangeResponse read) {
+                return Entry.of(read.kvs().get(0));
+            }
+            long created = former.version() == 0 ? outcome.revision() : former.createRevision();
+            long lease = put.ignoreLease() ? former.lease() : put.lease();
+            return new Entry(put.key(), put.value(), outcome.revision(), created, former.version() + 1, lease);
+        }
+    }
+
     /** @param read returns the current entry, or the success of an earlier call with the same receipt */
     static Entry run(
             Context context, Bytes key, Function<Optional<Entry>, Bytes> change, Supplier<Outcome> read, Swap swap) {
@@ -30,18 +44,22 @@ final class KeyUpdate {
                 List<KeyValue> current = outcome.current();
                 Bytes next = Arguments.present(change.apply(Entry.first(current)), "result of the function");
                 KeyValue found = current.isEmpty() ? new KeyValue(key, 0, 0, 0, Bytes.EMPTY, 0) : current.get(0);
-                outcome = RegisteredKey.update(
+                Attempt attempt = RegisteredKey.update(
                         context,
                         found,
                         next,
-                        put -> swap.ifUnchanged(put, found.modRevision()),
-                        done -> done.succeeded() && done.value().equals(next));
-                if (!outcome.succeeded() && turn.await()) {
+                        put -> new Attempt(put, swap.ifUnchanged(put, found.modRevision())),
+                        done -> done.outcome.succeeded() && done.outcome.value().equals(next));
+                outcome = attempt.outcome;
+                if (outcome.succeeded() && !outcome.responses().isEmpty()) {
+                    turn.stored();
+                    return attempt.stored(found);
+                } else if (!outcome.succeeded() && turn.await()) {
                     outcome = read.get();
                 }
             }
             turn.stored();
-            return new Entry(key, outcome.value(), outcome.revision());
+            return new Entry(key, outcome.value(), outcome.revision(), 0, 0, 0); // a receipt has no more
         }
     }
 }

@@ -46,9 +46,8 @@ final class Leaders {
     static Subscription follow(Context context, Bytes name, Consumer<Optional<Entry>> listener) {
         Participants candidates = new Participants(name);
         WorkLog log = context.log("the follower of", name);
-        Consumer<List<Change>> leader = changes -> listener.accept(Optional.of(changes.get(0))
-                .filter(change -> !change.deleted())
-                .map(change -> new Entry(change.keyBytes(), change.bytes(), change.revision())));
+        Consumer<List<Change>> leader = changes -> listener.accept(
+                Optional.of(changes.get(0)).filter(change -> !change.deleted()).map(Change::entry));
         ListenerSubscription subscription = new ListenerSubscription(context, leader, log, Mode.FOLLOW);
         Leaders leaders = new Leaders(candidates, subscription);
         CompletableFuture<LocalView> started = new CompletableFuture<>();

@@ -209,7 +209,10 @@ final class ListenerSubscription implements Subscription, Tracked {
 
     private void call(List<Event> events) {
         runAsListener(() -> {
-            List<Change> changes = events.stream().map(Change::of).toList();
+            List<Change> changes = events.stream()
+                    .map(event ->
+                            Change.of(event, mode == Mode.WATCH ? event.kv().version() == 1 : event.prevKv() == null))
+                    .toList();
             if (mode == Mode.WATCH) {
                 callByRevision(changes);
             } else {

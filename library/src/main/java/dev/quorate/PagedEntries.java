@@ -22,6 +22,7 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
     private final Context context;
     private final Call call;
     private final Store.Retention retention;
+    private final boolean keysOnly;
     private final long revision;
     private KeyRange rest;
     private long limit = PageSizes.FIRST_KEYS;
@@ -29,19 +30,26 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
     private int next;
     private boolean more;
 
-    private PagedEntries(Context context, KeyRange range, Store.Retention retention) {
+    private PagedEntries(Context context, KeyRange range, boolean keysOnly, Store.Retention retention) {
         super(Long.MAX_VALUE, ORDERED | DISTINCT | NONNULL | IMMUTABLE);
         this.context = context;
         call = new Call(context);
         rest = range;
+        this.keysOnly = keysOnly;
         this.retention = retention;
         revision = read(0);
     }
 
-    static Stream<Entry> stream(Context context, KeyRange range) {
+    static Stream<Entry> stream(Context context, KeyRange range, boolean keysOnly) {
+        context.requireOpen();
         Store.Retention retention = context.client().store.retentions().get();
-        return StreamSupport.stream(new PagedEntries(context, range, retention), false)
+        return StreamSupport.stream(new PagedEntries(context, range, keysOnly, retention), false)
                 .onClose(retention::release);
+    }
+
+    /** Returns the part of a range that follows one of its keys. */
+    static KeyRange after(Bytes key, KeyRange range) {
+        return new KeyRange(key.concat(ZERO), range.end());
     }
 
     @Override
@@ -60,8 +68,11 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
 
     /** Reads a page, and returns the current revision of the store. */
     private long read(long at) {
-        RangeRequest request =
-                RangeRequest.builder(rest).limit(limit).revision(at).build();
+        RangeRequest request = RangeRequest.builder(rest)
+                .limit(limit)
+                .revision(at)
+                .keysOnly(keysOnly)
+                .build();
         RangeResponse response;
         long beganNanos = context.scheduler().nanos();
         try {
@@ -78,7 +89,7 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
         next = 0;
         more = response.more() && !page.isEmpty();
         if (more) {
-            rest = new KeyRange(page.getLast().key().concat(ZERO), rest.end());
+            rest = after(page.getLast().key(), rest);
             limit = PageSizes.after(page, context.scheduler().nanos() - beganNanos);
         } else {
             retention.release();

@@ -102,7 +102,44 @@ public interface Quorate extends AutoCloseable {
     }
 
     /** Like {@link #list(String)}, for bytes. */
-    Stream<Entry> list(Bytes prefix);
+    default Stream<Entry> list(Bytes prefix) {
+        return list(prefix, Bytes.EMPTY);
+    }
+
+    /**
+     * Like {@link #list(String)}, but only the entries whose keys follow a given one. It reads the store as it is now,
+     * so a listing that is continued in this way can mix revisions.
+     *
+     * @param afterKey a whole key, such as the last one of an earlier list, which need not exist; empty to begin with
+     *     the first key
+     * @throws IllegalArgumentException if that key is not empty and does not start with the prefix
+     */
+    default Stream<Entry> list(String prefix, String afterKey) {
+        return list(Arguments.utf8(prefix, "prefix"), Arguments.utf8(afterKey, "key"));
+    }
+
+    /** Like {@link #list(String, String)}, for bytes. */
+    Stream<Entry> list(Bytes prefix, Bytes afterKey);
+
+    /** Like {@link #list(String)}, but the store sends only the keys. Bytes that are not UTF-8 become U+FFFD. */
+    default Stream<String> keys(String prefix) {
+        return keys(Arguments.utf8(prefix, "prefix")).map(Bytes::toUtf8);
+    }
+
+    /** Like {@link #keys(String)}, for bytes. */
+    Stream<Bytes> keys(Bytes prefix);
+
+    /**
+     * Returns the number of keys that start with a prefix. The store counts them, and sends none.
+     *
+     * @param prefix empty for all keys
+     */
+    default long count(String prefix) {
+        return count(Arguments.utf8(prefix, "prefix"));
+    }
+
+    /** Like {@link #count(String)}, for bytes. */
+    long count(Bytes prefix);
 
     /**
      * Stores a value, and returns the revision of the change. The key loses its TTL, unless this client has
@@ -232,7 +269,8 @@ public interface Quorate extends AutoCloseable {
     /**
      * Like {@link #update(String, Function)}, but retries after a lost response, and is safe to call again. While the
      * receipt exists, a call with that receipt key changes nothing, does not run the function, and returns the entry
-     * that the first call stored.
+     * that the first call stored. An entry that is replayed from the receipt, also after a lost response, has 0 as its
+     * create revision, version and lease.
      *
      * <p>The rules of {@link Txn#commitOnce(String, Duration)} apply, except that only a successful update writes the
      * receipt, and that the timeout starts again after each run of the function. The receipt contains a copy of the new

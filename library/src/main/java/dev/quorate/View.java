@@ -72,7 +72,7 @@ public interface View extends Subscription {
                 if (earlier == null) {
                     former.get(change.keyBytes()).ifPresent(entry -> replaced.put(change, entry));
                 } else if (!earlier.deleted()) {
-                    replaced.put(change, new Entry(earlier.keyBytes(), earlier.bytes(), earlier.revision()));
+                    replaced.put(change, earlier.entry());
                 }
             }
         }

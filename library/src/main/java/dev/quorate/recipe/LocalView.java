@@ -84,7 +84,8 @@ public final class LocalView implements AutoCloseable {
      * @param pageSize largest number of keys in a page
      * @param listener called after each change of the keys, with the events that lead from the former state to the
      *     present one. The first list counts as a difference to no keys, also if it is empty. A difference is in the
-     *     order of the keys, and its deletions have the revision of the list
+     *     order of the keys, and its deletions have the revision of the list. Each event has the pair that it has
+     *     replaced in this view, if any
      */
     public static LocalView start(
             Services services,
@@ -342,10 +343,13 @@ public final class LocalView implements AutoCloseable {
                 mark = mark.after(events, revision);
                 lastContact = events.isEmpty() ? lastContact : scheduler.now();
                 KeyTree keys = state.keys;
+                List<Event> applied = new ArrayList<>(events.size());
                 for (Event event : events) {
+                    applied.add(new Event(
+                            event.type(), event.kv(), keys.get(event.kv().key())));
                     keys = keys.apply(event);
                 }
-                steps.after(advance(new State(revision, keys), events, false), () -> delivered.complete(null));
+                steps.after(advance(new State(revision, keys), applied, false), () -> delivered.complete(null));
             }
         });
         return delivered;
@@ -460,7 +464,7 @@ public final class LocalView implements AutoCloseable {
         }
 
         private void change(EventType type, KeyValue pair) {
-            Event event = new Event(type, pair, null);
+            Event event = new Event(type, pair, former.get(pair.key()));
             difference.add(event);
             keys = keys.apply(event);
         }

@@ -39,7 +39,7 @@ class FullOfReceiptsTest {
                     problems -> problems.contains("raise " + limit + ". Delete no receipt"));
             assertThat(expiring.commitOnce("receipts/cart", TTL).revision()).isEqualTo(revision);
             assertThat(store.update("number", "receipts/number", TTL, now -> "2"))
-                    .isEqualTo(first);
+                    .isEqualTo(new Entry(first.keyBytes(), first.bytes(), first.revision(), 0, 0, 0));
         }
     }
 }

@@ -59,7 +59,7 @@ abstract class KeyCases extends QuorateCases {
         long revision = client.namespace(prefix).put("a", "1", Duration.ofMillis(599_001));
         client.close();
         Bytes key = Bytes.utf8(key("a"));
-        assertThat(store.get(key)).hasValue(new Entry(key, Bytes.utf8("1"), revision));
+        assertThat(store.get(key)).hasValue(new Entry(key, Bytes.utf8("1"), revision, revision, 1, leaseOf(key)));
         assertThat(grantedSeconds(leaseOf(key))).isEqualTo(600);
         store.put(key("a"), "2");
         assertThat(leaseOf(key)).isZero();
@@ -187,7 +187,7 @@ abstract class KeyCases extends QuorateCases {
     void storesBytesAndEmptyValues() {
         Bytes binary = Bytes.utf8(prefix).concat(Bytes.wrap(new byte[] {0, -1}));
         long revision = store.put(binary, binary);
-        assertThat(store.list(binary)).containsExactly(new Entry(binary, binary, revision));
+        assertThat(store.list(binary)).containsExactly(new Entry(binary, binary, revision, revision, 1, 0));
         store.put(key("empty"), "");
         assertThat(store.get(key("empty")).map(Entry::text)).hasValue("");
     }
@@ -233,6 +233,50 @@ abstract class KeyCases extends QuorateCases {
         store.put(key("z"), "new");
         assertThat(entries.map(Entry::key)).isEqualTo(keys);
         assertThat(store.list(prefix)).hasSize(301);
+    }
+
+    @Test
+    void listsAndCountsTheKeysOfAllPages() {
+        List<String> keys = fill(400);
+        Stream<String> listed = store.keys(prefix);
+        store.deletePrefix(key("k13"));
+        assertThat(listed).isEqualTo(keys);
+        assertThat(store.count(prefix)).isEqualTo(300);
+        assertThat(store.count(key("none"))).isZero();
+        assertThat(store.keys(key("none"))).isEmpty();
+
+        Quorate part = store.namespace(key("k1/"));
+        part.put("a", "1");
+        assertThat(part.keys("")).containsExactly("a");
+        assertThat(part.count("")).isOne();
+    }
+
+    @Test
+    void continuesAListAfterAKey() {
+        List<String> keys = fill(100);
+        assertThat(store.list(prefix, "").map(Entry::key)).isEqualTo(keys);
+        assertThat(store.list(prefix, keys.get(9)).map(Entry::key)).isEqualTo(keys.subList(10, 100));
+        assertThat(store.list(prefix, key("k109")).map(Entry::key)).isEqualTo(keys.subList(90, 100));
+        assertThat(store.list(key("k100"), key("k1008")).map(Entry::key)).containsExactly(key("k1009"));
+        assertThat(store.list(prefix, keys.getLast())).isEmpty();
+        assertThatIllegalArgumentException().isThrownBy(() -> store.list(prefix, "k1009"));
+
+        Quorate part = store.namespace(key("a/"));
+        List<Bytes> binary = Stream.of(new byte[] {0}, new byte[] {-1}, new byte[] {-1, 0})
+                .map(Bytes::wrap)
+                .toList();
+        binary.forEach(each -> part.put(each, each));
+        assertThat(part.keys(Bytes.EMPTY)).isEqualTo(binary);
+        assertThat(part.list(Bytes.EMPTY, binary.get(0)).map(Entry::bytes)).isEqualTo(binary.subList(1, 3));
+        assertThat(part.list(binary.get(1), binary.get(1)).map(Entry::bytes)).containsExactly(binary.get(2));
+    }
+
+    @Test
+    void anEntryHasTheCreateRevisionAndTheVersionOfItsKey() {
+        long created = store.put(key("a"), "1");
+        long last = store.put(key("a"), "2");
+        assertThat(store.namespace(prefix).list(""))
+                .containsExactly(new Entry(Bytes.utf8("a"), Bytes.utf8("2"), last, created, 2, 0));
     }
 
     @Test

@@ -77,7 +77,15 @@ final class ModelHistory {
             if (change.deleted()) {
                 state.remove(change.key());
             } else {
-                state.put(change.key(), new Entry(change.keyBytes(), change.bytes(), change.revision()));
+                state.put(
+                        change.key(),
+                        new Entry(
+                                change.keyBytes(),
+                                change.bytes(),
+                                change.revision(),
+                                change.createRevision(),
+                                change.version(),
+                                change.lease()));
             }
         }
     }

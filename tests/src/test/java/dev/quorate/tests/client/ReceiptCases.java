@@ -201,7 +201,8 @@ abstract class ReceiptCases extends QuorateCases {
             return increment(now);
         });
         assertThat(first.text()).isEqualTo("11");
-        assertThat(direct.get("count")).contains(first);
+        Entry stored = direct.get("count").orElseThrow();
+        assertThat(first).isEqualTo(new Entry(stored.keyBytes(), stored.bytes(), stored.revision(), 0, 0, 0));
         assertThat(direct.get("receipt").map(Entry::text))
                 .contains("quorate:update:" + key("count").length() + ":" + key("count") + "=11");
         direct.delete("count");

@@ -151,7 +151,8 @@ class TwentyInstances {
         long last = writer.put("event/last", "");
         List<Change> stored = writer.list("event/")
                 .sorted(Comparator.comparingLong(Entry::revision))
-                .map(entry -> new Change(entry.keyBytes(), entry.bytes(), entry.revision(), false))
+                .map(entry -> new Change(
+                        entry.keyBytes(), entry.bytes(), entry.revision(), entry.revision(), 1, 0, Change.Kind.CREATED))
                 .toList();
         assertThat(stored).map(Change::key).containsAll(acknowledged);
         for (Queue<Change> changes : watched) {

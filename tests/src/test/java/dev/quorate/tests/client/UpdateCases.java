@@ -101,6 +101,24 @@ abstract class UpdateCases extends QuorateCases {
     }
 
     @Test
+    void eachFormReturnsTheEntryAsTheStoreHasIt() {
+        Quorate part = store.namespace(prefix);
+        AtomicInteger receipts = new AtomicInteger();
+        List<Function<String, Entry>> forms = List.of(
+                key -> part.update(key, this::increment),
+                key -> part.updateKeepingTtl(key, HOUR, this::increment),
+                key -> part.update(key, "receipt/" + receipts.incrementAndGet(), HOUR, this::increment));
+        part.put("expiring", "0", HOUR);
+        part.register("registered", "0");
+        for (Function<String, Entry> update : forms) {
+            String fresh = "new" + forms.indexOf(update);
+            for (String key : List.of(fresh, fresh, "expiring", "registered")) {
+                assertThat(update.apply(key)).isEqualTo(part.get(key).orElseThrow());
+            }
+        }
+    }
+
+    @Test
     void onlyANewKeyGetsTheTtl() {
         store.namespace(prefix).updateKeepingTtl("n", HOUR, this::increment);
         long first = lease();

@@ -17,6 +17,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.CompactionRequest;
 import dev.quorate.api.model.RequestOp;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -72,7 +73,53 @@ abstract class WatchCases extends QuorateCases {
         assertThat(nextCall()).containsExactly("a=1", "b=2");
         assertThat(nextCall()).containsExactly("a deleted", "b deleted");
         long last = store.put(key("c"), "3");
-        assertThat(calls.take()).containsExactly(new Change(Bytes.utf8(key("c")), Bytes.utf8("3"), last, false));
+        assertThat(calls.take())
+                .containsExactly(
+                        new Change(Bytes.utf8(key("c")), Bytes.utf8("3"), last, last, 1, 0, Change.Kind.CREATED));
+    }
+
+    @Test
+    void aWatchTellsACreationFromAnUpdate() throws Exception {
+        Quorate part = store.namespace(prefix);
+        Bytes key = Bytes.utf8("a");
+        long first = part.put("a", "1");
+        long second = part.put("a", "2", Duration.ofHours(1));
+        long lease = leaseOf(Bytes.utf8(key("a")));
+        long third = part.txn().then(Txn.delete("a")).commit().revision();
+        part.watch("", first, calls::add);
+        assertThat(calls.take().getFirst().created()).isTrue();
+        assertThat(calls.take())
+                .containsExactly(new Change(key, Bytes.utf8("2"), second, first, 2, lease, Change.Kind.UPDATED));
+        assertThat(calls.take()).containsExactly(new Change(key, Bytes.EMPTY, third, 0, 0, 0, Change.Kind.DELETED));
+    }
+
+    @Test
+    void inAViewAKeyIsCreatedIfTheViewLackedIt() throws Exception {
+        Quorate part = store.namespace(prefix);
+        part.put("a", "1");
+        part.put("a", "2");
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        AtomicLong last = new AtomicLong();
+        part.view("", changes -> {
+            changes.forEach(change -> seen.add(change.key() + change.version() + " " + change.kind()));
+            if (last.get() == 0) { // the view watches only after the first call, so it misses these changes
+                part.delete("a");
+                part.put("a", "3");
+                part.put("b", "1");
+                last.set(part.put("b", "2"));
+                compact(last.get());
+                part.get("a"); // the member of the view has applied the compaction
+            }
+        });
+        for (String expected : List.of("a2 CREATED", "a1 UPDATED", "b2 CREATED")) {
+            assertThat(seen.take()).isEqualTo(expected);
+        }
+        part.put("b", "3");
+        part.delete("b");
+        part.put("b", "4");
+        for (String expected : List.of("b3 UPDATED", "b0 DELETED", "b1 CREATED")) {
+            assertThat(seen.take()).isEqualTo(expected);
+        }
     }
 
     @Test
