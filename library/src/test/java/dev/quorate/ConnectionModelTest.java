@@ -183,7 +183,8 @@ class ConnectionModelTest {
         }
 
         private void begin(Phase next) {
-            stalled.forEach(this::answer);
+            stalled.removeIf(Future::isDone);
+            stalled.stream().limit(random.nextBoolean() ? 1 : stalled.size()).forEach(this::answer);
             stalled.clear();
             phase = next;
             error = pick(ERRORS);
