@@ -13,9 +13,12 @@ import dev.quorate.recipe.StandingClaim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -31,11 +34,14 @@ final class RegisteredKey implements Registration {
     private final ClaimScope scope;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final CompletionStage<Void> ended;
+    private final List<CompletableFuture<Void>> followers = new CopyOnWriteArrayList<>(); // their ends
     private final Lock writing = new ReentrantLock();
     private volatile CompletableFuture<Bytes> value; // incomplete while a new one is written
     private volatile long lease; // the latest; 0 before the first grant
     private volatile @Nullable Claim leased; // the claim of that lease
     private volatile boolean sentEarlier; // by a claim before it
+    private volatile CompletableFuture<Void> nextLease = new CompletableFuture<>();
+    private final AtomicLong standingBy = new AtomicLong(); // the lease of a claim that has found another key
     private final List<Runnable> returnListeners = new ArrayList<>(); // guarded by itself, like the next field
     private long lives; // claims that have written the key
 
@@ -45,6 +51,12 @@ final class RegisteredKey implements Registration {
         this.value = CompletableFuture.completedFuture(value);
         scope = new ClaimScope(context, "the registration of", key);
         ended = scope.forUser(over);
+        var _ = over.whenComplete((_, failure) -> {
+            nextLease.complete(null);
+            followers.forEach(each -> {
+                var _ = failure == null ? each.complete(null) : each.completeExceptionally(failure);
+            });
+        });
     }
 
     /** Returns when the key is written. After a failure, a key that may have been written is deleted. */
@@ -84,12 +96,17 @@ final class RegisteredKey implements Registration {
         sentEarlier = wasSent();
         leased = claim;
         lease = id;
+        CompletableFuture<Void> awaited = nextLease;
+        nextLease = new CompletableFuture<>();
+        awaited.complete(null);
         context.client().registrations.put(id, this);
         var _ = claim.revoked()
                 .whenComplete((done, failure) -> context.client().registrations.remove(id));
         var _ = claim.acquired().thenAccept(found -> {
-            if (found.kvs().get(0).lease() == id) { // otherwise the claim stands by
+            if (found.kvs().get(0).lease() == id) {
                 onWritten();
+            } else {
+                standingBy.set(id);
             }
         });
     }
@@ -114,11 +131,18 @@ final class RegisteredKey implements Registration {
                 post.run();
             }
         }
-        subscription.attach(CompletableFuture.completedFuture(null), () -> over, () -> forget(post), () -> {});
+        CompletableFuture<Void> end = new CompletableFuture<>(); // a callback of "over" would outlast the subscription
+        followers.add(end);
+        subscription.attach(
+                CompletableFuture.completedFuture(null),
+                () -> over.isDone() ? over : end,
+                () -> forget(post, end),
+                () -> {});
         return subscription;
     }
 
-    private void forget(Runnable post) {
+    private void forget(Runnable post, CompletableFuture<Void> end) {
+        followers.removeIf(each -> each == end);
         synchronized (returnListeners) {
             returnListeners.remove(post);
         }
@@ -145,24 +169,46 @@ final class RegisteredKey implements Registration {
                         : same.stream().filter(other -> other != this).toList()));
     }
 
-    /** Stores a value with the registration's lease, or with its TTL while it has none. Returns the revision. */
+    /** Stores a value with the registration's lease. Returns the revision. */
     long put(Bytes next) {
-        PutRequest put = Txn.put(key, next);
-        Supplier<Long> commit = () -> {
+        Function<PutRequest, Long> commit =
+                put -> new Call(context).write(put, kv -> kv.put(put)).header().revision();
+        return write(next, () -> withLease(Txn.put(key, next), commit, _ -> true), _ -> true);
+    }
+
+    /** During a lapse, waits for the next lease. Nobody would renew another one, so the key would lapse again. */
+    private <T> T withLease(PutRequest put, Function<PutRequest, T> commit, Predicate<T> stored) {
+        long deadlineNanos = context.scheduler().nanos() + context.client().limitNanos;
+        while (true) {
+            CompletableFuture<Void> next = nextLease;
+            Claim claim = leased;
+            long id = lease;
             try {
-                PutRequest leased = put.withLease(lease);
-                return new Call(context)
-                        .write(leased, kv -> kv.put(leased))
-                        .header()
-                        .revision();
+                T result = commit.apply(put.withLease(id));
+                if (stored.test(result) && standingBy.compareAndSet(id, 0)) {
+                    onWritten();
+                }
+                return result;
             } catch (QuorateException e) {
                 if (e instanceof UnknownOutcomeException || !e.is(EtcdError.LEASE_NOT_FOUND)) {
                     throw e;
+                } else if (over.isDone()) { // a permanent key would outlast this process
+                    throw new QuorateException(
+                            "the registration of the key has ended during this call, so nothing was stored", null);
                 }
-                return ExpiringPut.run(context, put, ExpiringPut.seconds(context.ttl()));
             }
-        };
-        return write(next, commit, revision -> true);
+            if (!next.isDone()) { // so the claim is that of the lease
+                Objects.requireNonNull(claim).deleted();
+            }
+            try {
+                context.await(next.copy(), deadlineNanos - context.scheduler().nanos());
+            } catch (InterruptedException e) {
+                throw Context.interrupted(e, false);
+            } catch (TimeoutException _) {
+                throw context.timeout(false);
+            }
+            context.requireOpen();
+        }
     }
 
     /** Commits the put of an update, which keeps the key's lease. A registration of this client adopts the value. */
@@ -177,7 +223,9 @@ final class RegisteredKey implements Registration {
                     ? commit.apply(keeping)
                     : waiting.write(
                             next,
-                            () -> commit.apply(read.modRevision() == 0 ? put.withLease(waiting.lease) : keeping),
+                            () -> read.modRevision() == 0
+                                    ? waiting.withLease(put, commit, stored)
+                                    : commit.apply(keeping),
                             stored);
         }
         return owner.write(next, () -> commit.apply(put.withLease(read.lease())), stored);

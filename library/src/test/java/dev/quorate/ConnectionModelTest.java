@@ -126,7 +126,14 @@ class ConnectionModelTest {
         private Subscription start(Quorate part) {
             begin(pick(List.of(Phase.values())));
             Subscription following = part.followConnection(states::add);
-            pass(phase == Phase.DROPS || phase == Phase.STALLS ? Math.min(ttlMillis / 2, 5000) : 50);
+            if (phase == Phase.DROPS || phase == Phase.STALLS) {
+                pass(4900);
+                assertThat(states)
+                        .as("reports while the first probe may still connect")
+                        .isEmpty();
+                pass(50);
+            }
+            pass(50);
             boolean serves = phase == Phase.ANSWERS || phase == Phase.DENIES;
             tally.count(serves ? Rule.STARTS_CONNECTED : Rule.STARTS_DISCONNECTED);
             assertThat(states).map(ConnectionState::connected).containsExactly(serves);

@@ -65,7 +65,7 @@ public final class ConnectionProbes {
         validNanos = ttl.toNanos() / 100 * 49; // the timer and the listener may be late
         intervalNanos = Math.clamp((validNanos - PAUSE_NANOS) / 3, INTERVAL_NANOS_MIN, INTERVAL_NANOS_MAX);
         reads = new Attempts(scheduler, false, new WorkLog(scheduler, null));
-        deadlineNanos = scheduler.nanos() + Math.min(validNanos, READ_NANOS);
+        deadlineNanos = scheduler.nanos() + READ_NANOS; // the first probe may have to load classes and connect
     }
 
     /** Starts the probes, or continues them after a {@link FullHeap}. */
@@ -100,7 +100,7 @@ public final class ConnectionProbes {
     private void onAnswer(long validUntilNanos) {
         // An answer that expires before the next one can arrive would end an outage only for a moment.
         if (connected || validUntilNanos - scheduler.nanos() > 2 * intervalNanos) {
-            deadlineNanos += Math.max(0, validUntilNanos - deadlineNanos);
+            deadlineNanos = connected && deadlineNanos - validUntilNanos > 0 ? deadlineNanos : validUntilNanos;
             lastFailure = null;
             report(true);
         }

@@ -12,6 +12,7 @@ import dev.quorate.HoldLostException;
 import dev.quorate.NamedLocks;
 import dev.quorate.Quorate;
 import dev.quorate.QuorateException;
+import dev.quorate.Registration;
 import dev.quorate.Subscription;
 import dev.quorate.Txn;
 import dev.quorate.api.bytes.Bytes;
@@ -141,6 +142,25 @@ abstract class SharingCases extends QuorateCases {
             own.put("id/1", "overwritten");
         }
         assertThat(own.get("id/1")).isEmpty();
+    }
+
+    @Test
+    void aWriteDuringALapseBringsARegistrationBackForGood() throws Exception {
+        for (boolean updates : List.of(false, true)) {
+            BlockingQueue<Boolean> returns = new LinkedBlockingQueue<>();
+            try (Registration registration = own.registration("id", "a");
+                    Subscription _ = registration.onReturn(() -> returns.add(true))) {
+                own.services()
+                        .leases()
+                        .revoke(own.get("id").orElseThrow().lease())
+                        .get();
+                var _ = updates ? own.update("id", _ -> "b").revision() : own.put("id", "b");
+
+                returns.take();
+                assertThat(own.get("id").map(Entry::text)).contains("b");
+            }
+            assertThat(own.get("id")).as("a key with the registration's lease").isEmpty();
+        }
     }
 
     @Test
