@@ -158,7 +158,7 @@ public abstract class ConnectionContract extends PeerTransportContract {
 
     /** The first append fills all buffers for longer than the timeout. Of the second, even one part takes longer. */
     @ParameterizedTest
-    @CsvSource({"20000000, 4000000", "270000, 40000"})
+    @CsvSource({"9000000, 1200000", "270000, 40000"})
     @Tag("slow")
     void keepsItsStreamsWhileAnAppendTrickles(int bytes, int bytesPerSecond) throws IOException {
         String ofA = freeAddress();
