@@ -50,10 +50,10 @@ class GatewayIT {
     /** A string, or spaces, which etcd writes between some fields. */
     private static final Pattern TOKEN = Pattern.compile("(\"(?:[^\"\\\\]++|\\\\.)*+\")|\\s+");
 
-    /** Values that differ between two clusters: identities, sizes, positions in the log, and ports. */
+    /** Values that differ between two clusters: identities, sizes, positions in the log, ports, and time left. */
     private static final Pattern DIFFERENT = Pattern.compile("(?<=\"(?:cluster_id|member_id|raft_term|leader|raftIndex"
             + "|raftTerm|raftAppliedIndex|dbSize|dbSizeInUse|token|remaining_bytes|blob)\":)\"[^\"]*\""
-            + "|(?<=\"ID\":)\"\\d{12,}\"|(?<=127.0.0.1:)\\d{2,}");
+            + "|(?<=\"ID\":)\"\\d{12,}\"|(?<=127.0.0.1:)\\d{2,}|\\d\\d(?=\",\"grantedTTL\")");
 
     /** Text of a syntax error, which each JSON library words differently. */
     private static final Pattern SYNTAX_ERROR = Pattern.compile(
