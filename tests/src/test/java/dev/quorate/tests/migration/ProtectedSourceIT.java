@@ -50,7 +50,8 @@ class ProtectedSourceIT {
     }
 
     private String ctl(String endpoint, String line) {
-        return lines.run("quoratectl --command-timeout=1m --endpoints=" + endpoint + " " + line, work);
+        return lines.run(
+                "quoratectl --dial-timeout=1m --command-timeout=1m --endpoints=" + endpoint + " " + line, work);
     }
 
     @Test
