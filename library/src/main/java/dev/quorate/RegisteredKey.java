@@ -141,8 +141,9 @@ final class RegisteredKey implements Registration {
         return subscription;
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private void forget(Runnable post, CompletableFuture<Void> end) {
-        followers.removeIf(each -> each == end);
+        followers.remove(end);
         synchronized (returnListeners) {
             returnListeners.remove(post);
         }
