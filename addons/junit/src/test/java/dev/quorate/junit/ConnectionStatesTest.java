@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,14 +44,14 @@ class ConnectionStatesTest {
 
     private static void losesAndRegains(Quorate store, Runnable fault, String cause, Runnable remedy)
             throws InterruptedException {
-        AtomicReference<ConnectionState> state = new AtomicReference<>(new ConnectionState(false, ""));
-        try (Subscription _ = store.followConnection(state::set)) {
-            await("the connection", () -> state.get().connected());
+        AtomicBoolean connected = new AtomicBoolean();
+        try (Subscription _ = store.followConnection(state -> connected.set(state.connected()))) {
+            await("the connection", connected::get);
             fault.run();
-            await("the loss", () -> !state.get().connected());
+            await("the loss", () -> !connected.get());
             awaitCause(store, cause);
             remedy.run();
-            await("the new connection", () -> state.get().connected());
+            await("the new connection", connected::get);
         }
     }
 
@@ -96,9 +97,9 @@ class ConnectionStatesTest {
             awaitCause(anonymous, "user name is empty");
             awaitCause(ada, "authentication failed");
             password.set("secret");
-            AtomicReference<ConnectionState> state = new AtomicReference<>(new ConnectionState(false, ""));
-            ada.followConnection(state::set);
-            await("the connection", () -> state.get().connected());
+            AtomicBoolean connected = new AtomicBoolean();
+            ada.followConnection(state -> connected.set(state.connected()));
+            await("the connection", connected::get);
         }
     }
 

@@ -187,9 +187,10 @@ abstract class SharingCases extends QuorateCases {
         NamedLocks locks = new NamedLocks(own, "locks/");
         Lock lock = locks.get("a");
         assertThat(locks.hold("a")).isEmpty();
+        Hold hold;
         lock.lock();
-        Hold hold = locks.hold("a").orElseThrow();
         try {
+            hold = locks.hold("a").orElseThrow();
             hold.publish("busy");
             FutureTask<Optional<Hold>> elsewhere = new FutureTask<>(() -> locks.hold("a"));
             new Thread(elsewhere).start();
