@@ -177,7 +177,7 @@ final class RegisteredKey implements Registration {
         return write(next, () -> withLease(Txn.put(key, next), commit, _ -> true), _ -> true);
     }
 
-    /** During a lapse, waits for the next lease. Nobody would renew another one, so the key would lapse again. */
+    /** If the lease has ended, waits for the next one. The client renews no other lease, so the key would expire. */
     private <T> T withLease(PutRequest put, Function<PutRequest, T> commit, Predicate<T> stored) {
         long deadlineNanos = context.scheduler().nanos() + context.client().limitNanos;
         while (true) {

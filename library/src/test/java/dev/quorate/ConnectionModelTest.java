@@ -58,7 +58,7 @@ class ConnectionModelTest {
         FAILS,
         THROWS,
         DROPS,
-        /** Has no leader. Answers some reads when the phase ends, and drops the others. */
+        /** The store has no leader. When the phase ends, some pending reads succeed, and the others never return. */
         STALLS
     }
 
