@@ -45,7 +45,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -151,10 +153,10 @@ class OldDataDirIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"h2", "rocksdb", "bbolt", "snapshot.db", "backups"})
-    void opensWhatTheLatestReleaseHasStored(String stored) throws IOException, InterruptedException {
+    @MethodSource("releasedData")
+    void opensWhatAReleaseHasStored(String release, String stored) throws IOException, InterruptedException {
         Path file = work.resolve(stored.equals("snapshot.db") || stored.equals("backups") ? stored : "data");
-        unpack("release-d86ef274.tar.gz", "release/" + stored, file);
+        unpack("release-" + release + ".tar.gz", "release/" + stored, file);
         Path snapshot = work.resolve("snapshot.db");
         if (stored.equals("backups")) {
             offline("backup", "fetch", file.toString(), snapshot.toString());
@@ -173,6 +175,46 @@ class OldDataDirIT {
             assertThat(etcdctl(server, ROOT, "auth", "status")).contains("Authentication Status: true");
             assertThat(etcdctl(server, ROOT, "lease", "timetolive", "1234", "--keys"))
                     .contains("TTL(3000000000s)", "attached keys([leased])");
+        }
+    }
+
+    static Stream<Arguments> releasedData() {
+        return Stream.of("d86ef274", "5ce17480")
+                .flatMap(release -> Stream.of("h2", "rocksdb", "bbolt", "snapshot.db", "backups")
+                        .map(stored -> Arguments.of(release, stored)));
+    }
+
+    /** All writes are in one segment, so only the times in their entries can separate them. */
+    @Test
+    void restoresToATimeWithinASegment() throws IOException, InterruptedException {
+        Path backups = work.resolve("backups");
+        unpack("release-5ce17480.tar.gz", "release/backups", backups);
+        String fetched = work.resolve("fetched.db").toString();
+        offline("backup", "fetch", backups.toString(), fetched, "--time=2027-01-10T10:45:10Z");
+        try (EmbeddedMember server = startFrom(fetched)) {
+            assertThat(etcdctl(server, "get", "", "--prefix")).isEqualTo("k1\nv4\nk2\nv5\nleased\nyes\n");
+        }
+    }
+
+    @Test
+    void skipsAForcedStartThatHasActed() throws IOException, InterruptedException {
+        unpack("release-5ce17480.tar.gz", "release/forced", work.resolve("data"));
+        try (EmbeddedMember server = on(work.resolve("data"))
+                .listenPeerUrls(List.of(ServerCommand.url(Ports.next())))
+                .settings(Map.of("force-new-cluster", "true"))
+                .start(LIMIT)) {
+            assertThat(etcdctl(server, "member", "list")).contains("http://m2.invalid:2380");
+        }
+    }
+
+    @Test
+    void countsTheTimeSinceAStoreWasClosed() throws IOException, InterruptedException {
+        unpack("release-5ce17480.tar.gz", "release/closed", work.resolve("data"));
+        try (Quorate store = Quorate.builder("file:" + work.resolve("data"))
+                .timeLimit(Duration.ofSeconds(30))
+                .open()) {
+            assertThat(store.get("brief")).isEmpty();
+            assertThat(store.get("lasting")).isPresent();
         }
     }
 
