@@ -21,6 +21,11 @@ record TlsParameters(Properties parameters, boolean jdbc, boolean remote, Map<St
 
     /** Changes the parameters, and adds to the warnings. */
     void complete(List<String> warnings) {
+        // The driver never reads libpq's variables, so they have libpq's meaning in a jdbc: URL too.
+        boolean libpq = !jdbc
+                || (!parameters.containsKey("sslmode") && "require".equalsIgnoreCase(environment.get("PGSSLMODE")))
+                || (!parameters.containsKey("sslrootcert")
+                        && !environment.getOrDefault("PGSSLROOTCERT", "").isEmpty());
         applyDefaults();
         String named = parameters.getProperty("sslrootcert");
         Optional<String> authorities = Optional.ofNullable(named).or(() -> inHome("root.crt"));
@@ -34,7 +39,7 @@ record TlsParameters(Properties parameters, boolean jdbc, boolean remote, Map<St
         if (parameters.remove("requiressl") != null && !mode.startsWith("verify")) {
             mode = "require";
         }
-        if (mode.equals("require") && (system || (!jdbc && authorities.isPresent()))) {
+        if (mode.equals("require") && (system || (libpq && authorities.isPresent()))) {
             mode = "verify-ca";
         }
         if (!mode.equals("prefer")) {

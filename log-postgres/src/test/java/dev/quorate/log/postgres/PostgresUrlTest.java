@@ -159,6 +159,21 @@ class PostgresUrlTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        db/app                | require | ca.crt | verify-ca
+        db/app?sslrootcert=a  | require | ''     | verify-ca
+        db/app?sslmode=require | ''     | ca.crt | verify-ca
+        db/app                | require | ''     | require
+        """)
+    void givesTheVariablesTheirMeaningInLibpq(String place, String mode, String authorities, String result) {
+        for (String scheme : List.of("postgres://", "jdbc:postgresql://")) {
+            var url = new PostgresUrl(scheme + place, Map.of("PGSSLMODE", mode, "PGSSLROOTCERT", authorities));
+            assertThat(url.properties()).containsEntry("sslmode", result);
+            assertThat(url.warnings()).isEmpty();
+        }
+    }
+
     @Test
     void namesAVariableWithAnUnknownMode() {
         assertThatThrownBy(() -> new PostgresUrl("postgres://db/app", Map.of("PGSSLMODE", "verify")))
@@ -168,7 +183,8 @@ class PostgresUrlTest {
     @Test
     void warnsOfEachIgnoredSetting() {
         var environment = Map.of("PGSSLMODE", "require", "PGPASSWORD", "hunter", "PGPASSFILE", "a", "PGDATA", "b");
-        var url = new PostgresUrl("jdbc:postgresql://db/x?sslrootcert=a&keepalives_idle=5&passfile=b", environment);
+        var url = new PostgresUrl(
+                "jdbc:postgresql://db/x?sslmode=require&sslrootcert=a&keepalives_idle=5&passfile=b", environment);
         assertThat(url.warnings().toString())
                 .contains("variables PGPASSWORD;", "sslrootcert has no", "keepalives_idle", "passfile")
                 .doesNotContain("hunter");
