@@ -47,6 +47,7 @@ final class Login implements Connector {
         }
         // The driver reports only the last host's failure. If that host is down or a standby, another has the cause.
         // It also takes a host's role from the login, where a pooler may report the role of an earlier time.
+        // And all hosts share its connectTimeout, so a host that never answers leaves no time for the later ones.
         properties.putAll(Map.of("connectTimeout", "1", "socketTimeout", "1", "targetServerType", "any"));
         for (int i = 0; hosts.size() > 1 && i < hosts.size(); i++) {
             try {

@@ -80,6 +80,18 @@ class ConnectionsTest {
                 .doesNotContain(TestPostgres.PASSWORD);
     }
 
+    @Test
+    void logsInBehindAFirstHostThatNeverAnswers() throws SQLException {
+        URI uri = URI.create(database.url());
+        List<String> hosts = List.of("127.0.0.1:" + DistantSockets.SILENT_PORT, uri.getHost() + ":" + uri.getPort());
+        String parameters = "?connect_timeout=1&socketFactory=" + DistantSockets.class.getName();
+        Login login =
+                new Login(hosts, uri.getPath().substring(1), new PostgresUrl(uri + parameters).properties(), null);
+        try (Connection connection = login.open()) {
+            assertThat(connection.isValid(0)).isTrue();
+        }
+    }
+
     private void assertLoginFails(String url, Kind kind, String text) {
         assertThat(failure(kind, clients.of(url).open())).contains(text).doesNotContain(TestPostgres.PASSWORD);
     }
