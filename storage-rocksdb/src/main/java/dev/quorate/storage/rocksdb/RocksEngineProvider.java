@@ -14,6 +14,7 @@ import dev.quorate.storage.rocksdb.RocksEngine.Access;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +29,8 @@ public final class RocksEngineProvider implements StorageEngineProvider {
      */
     static final String LIBRARY = "quorate.rocksdb.library";
 
-    /** After this error, RocksDB takes its library to be still loading, and another attempt would only time out. */
-    private static volatile @Nullable UnsatisfiedLinkError unpackedFailure;
+    /** After this failure, RocksDB takes its library to be still loading, and another attempt would only time out. */
+    private static volatile @Nullable Throwable unpackedFailure;
 
     /** Creates the provider; called by {@link java.util.ServiceLoader}. */
     public RocksEngineProvider() {}
@@ -97,6 +98,8 @@ public final class RocksEngineProvider implements StorageEngineProvider {
             RocksDB.loadLibrary(List.of(library));
         } catch (UnsatisfiedLinkError e) {
             throw new StorageException("cannot load RocksDB's native library from " + library, e);
+        } catch (IllegalCallerException e) {
+            throw denied(e);
         }
     }
 
@@ -107,16 +110,27 @@ public final class RocksEngineProvider implements StorageEngineProvider {
             try {
                 RocksDB.loadLibrary();
                 return;
-            } catch (UnsatisfiedLinkError e) {
+            } catch (UnsatisfiedLinkError | IllegalCallerException e) {
                 unpackedFailure = e;
                 failure = e;
             } catch (RuntimeException e) {
                 failure = e;
             }
         }
+        if (failure instanceof IllegalCallerException) {
+            throw denied(failure);
+        }
         throw new StorageException(
                 "cannot load RocksDB's native library, which is unpacked into java.io.tmpdir, or into ROCKSDB_SHAREDLIB_DIR"
                         + " if that environment variable is set. Start the JVM with a writable directory that is not mounted noexec",
                 failure);
+    }
+
+    private static StorageException denied(Throwable cause) {
+        String module = Objects.requireNonNullElse(RocksDB.class.getModule().getName(), "ALL-UNNAMED");
+        return new StorageException(
+                "cannot load RocksDB's native library, because the JVM denies native access; allow it with"
+                        + " --enable-native-access=" + module,
+                cause);
     }
 }
