@@ -143,7 +143,7 @@ public final class Flags {
             .of(Setting.Type.ORIGINS, Set.of(), Values::set);
     public static final Setting<Set<String>> HOST_WHITELIST = CLIENTS.flag(
                     "host-whitelist",
-                    "Host names to accept in the `Host` header of HTTP requests without TLS; `*` allows all. By default, requests from web pages and requests to a port on loopback must name an IP address, `localhost` or an advertised host.")
+                    "Host names to accept in the `Host` header of HTTP requests without TLS; `*` allows all. By default, requests to a port on loopback, requests with an `Origin` header, and requests of browsers for `/v2/` or `/console` must name an IP address, an advertised host, or a local name such as `localhost` or `host.docker.internal`.")
             .structured()
             .of(Setting.Type.STRING, Set.of(), Values::set);
     public static final Setting<Boolean> ENABLE_GRPC_GATEWAY = CLIENTS.flag(

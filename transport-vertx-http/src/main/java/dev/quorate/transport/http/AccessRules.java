@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,12 @@ record AccessRules(Set<String> origins, Set<String> hosts, Set<String> advertise
 
     private static final int FORBIDDEN = 403;
     private static final int MISDIRECTED_REQUEST = 421;
+
+    /** Public DNS serves none of these names. Containers reach their host by one such as host.docker.internal. */
+    private static final Pattern LOCAL_NAME = Pattern.compile("(?i)((.+\\.)?localhost|host\\.\\w+\\.internal)\\.?");
+
+    /** The v2 API, the console, and each escaped spelling of them. Probes and scrapers use other paths. */
+    private static final Pattern BROWSED_PATH = Pattern.compile("/(v2/|console|[^/]*%)");
 
     static AccessRules of(HttpSettings settings, List<String> advertiseUrls) {
         return new AccessRules(
@@ -59,11 +67,13 @@ record AccessRules(Set<String> origins, Set<String> hosts, Set<String> advertise
      * Checks the host and the origin of a request.
      *
      * @param host value of the Host header
+     * @param path path of the request, not yet decoded
      * @param loopback whether the port is a client port on loopback. Other ports are also called by service names
      * @return the response that refuses the request; null if it is accepted
      */
     @Nullable
-    Page refusal(String host, Function<String, @Nullable String> headers, boolean secure, boolean loopback) {
+    Page refusal(
+            String host, String path, Function<String, @Nullable String> headers, boolean secure, boolean loopback) {
         String name = nameOf(host);
         String origin = headers.apply("Origin");
         if (!secure && !hosts.isEmpty() && !hosts.contains("*") && !hosts.contains(name)) {
@@ -71,13 +81,21 @@ record AccessRules(Set<String> origins, Set<String> hosts, Set<String> advertise
         } else if ("same-origin".equals(headers.apply("Sec-Fetch-Site"))
                 || (origin == null && "navigate".equals(headers.apply("Sec-Fetch-Mode")))) {
             return null; // browsers send these only to localhost or over TLS, so never after a DNS rebinding
-        } else if (!secure && hosts.isEmpty() && (loopback || origin != null) && !isOwn(name)) {
+        } else if (!secure
+                && hosts.isEmpty()
+                && (loopback || origin != null || isBrowsed(path, headers))
+                && !isOwn(name)) {
+            String names = Stream.concat(
+                            Stream.of(name, "localhost", "127.0.0.1"),
+                            advertised.stream().sorted())
+                    .distinct()
+                    .collect(Collectors.joining(","));
             return Page.error(
                     MISDIRECTED_REQUEST,
                     "the host " + name + " is not an IP address, localhost or an"
                             + " advertised host, so this may be a DNS rebinding attack. To allow it on the client ports, set"
                             + " --host-whitelist to all names and addresses that clients use, such as"
-                            + " --host-whitelist=" + name + ",localhost,127.0.0.1");
+                            + " --host-whitelist=" + names);
         }
         boolean own = ("https://" + host).equalsIgnoreCase(origin)
                 || (!secure && ("http://" + host).equalsIgnoreCase(origin));
@@ -91,9 +109,18 @@ record AccessRules(Set<String> origins, Set<String> hosts, Set<String> advertise
                 FORBIDDEN, "the request comes from another web page, which may call no metrics port. " + remedy);
     }
 
+    /** A page's GET to its own origin has no Origin header. PowerShell is a v2 client with a browser's User-Agent. */
+    private static boolean isBrowsed(String path, Function<String, @Nullable String> headers) {
+        String agent = headers.apply("User-Agent");
+        return agent != null
+                && agent.startsWith("Mozilla/")
+                && !agent.contains("PowerShell/")
+                && BROWSED_PATH.matcher(path).lookingAt();
+    }
+
     private boolean isOwn(String name) {
         return name.isEmpty()
-                || name.equalsIgnoreCase("localhost")
+                || LOCAL_NAME.matcher(name).matches()
                 || advertised.contains(name.toLowerCase(Locale.ROOT))
                 || NetUtil.isValidIpV4Address(name)
                 || NetUtil.isValidIpV6Address(name);

@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -117,7 +118,13 @@ final class HttpExchange {
     private static @Nullable Page refusal(Settings settings, HttpServerRequest request, Connection connection) {
         String host = request.authority() == null ? "" : request.authority().toString();
         boolean secure = connection.secure() || request.isSSL();
-        return settings.rules().refusal(host, request::getHeader, secure, connection.loopback());
+        return settings.rules()
+                .refusal(
+                        host,
+                        Objects.requireNonNullElse(request.path(), ""),
+                        request::getHeader,
+                        secure,
+                        connection.loopback());
     }
 
     private void serve() {

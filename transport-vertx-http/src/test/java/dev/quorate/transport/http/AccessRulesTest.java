@@ -22,7 +22,7 @@ class AccessRulesTest {
     }
 
     private static @Nullable Page plain(AccessRules rules, String host) {
-        return rules.refusal(host, _ -> null, false, false);
+        return rules.refusal(host, "/", _ -> null, false, false);
     }
 
     @ParameterizedTest
@@ -36,6 +36,12 @@ class AccessRulesTest {
         loopback, localhost:2379,    null,                      ,            403, --cors=
         loopback, page.example:2379, ,                          ,            421, --host-whitelist=page.example
         loopback, page.example:2379, http://page.example:2379,  ,            421, --host-whitelist=page.example
+        loopback, localhost.:2379,   ,                          ,            200,
+        loopback, a.Localhost:2379,  ,                          ,            200,
+        loopback, host.docker.internal:2379,     ,              ,            200,
+        loopback, host.containers.internal:2379, ,              ,            200,
+        loopback, localhost.example, ,                          ,            421, --host-whitelist=localhost.example
+        loopback, notlocalhost,      ,                          ,            421, --host-whitelist=notlocalhost
         loopback, proxy.example,     https://proxy.example,     same-origin, 200,
         loopback, 127.0.0.1:2379,    https://proxy.example,     same-origin, 200,
         plain,    service:2379,      ,                          ,            200,
@@ -53,7 +59,8 @@ class AccessRulesTest {
             int status,
             @Nullable String flag) {
         Function<String, @Nullable String> headers = name -> name.equals("Origin") ? origin : site;
-        Page refusal = rules(Set.of(), Set.of()).refusal(host, headers, port.equals("tls"), port.equals("loopback"));
+        Page refusal =
+                rules(Set.of(), Set.of()).refusal(host, "/", headers, port.equals("tls"), port.equals("loopback"));
 
         assertThat(refusal == null ? 200 : refusal.status()).isEqualTo(status);
         if (refusal != null) {
@@ -62,24 +69,48 @@ class AccessRulesTest {
             Set<String> values = Set.of(
                     text.substring(text.lastIndexOf('=') + 1).replace("'", "").split(","));
             AccessRules remedied = status == 403 ? rules(values, Set.of()) : rules(Set.of(), values);
-            assertThat(remedied.refusal(host, headers, port.equals("tls"), port.equals("loopback")))
+            assertThat(remedied.refusal(host, "/", headers, port.equals("tls"), port.equals("loopback")))
                     .isNull();
+            assertThat(plain(remedied, "m1.example:2379")).isNull();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+        page.example,  /v2/keys/,   Mozilla/5.0,                       421
+        page.example,  /%762/keys/, Mozilla/5.0,                       421
+        page.example,  /v2%2Fkeys/, Mozilla/5.0,                       421
+        page.example,  /console,    Mozilla/5.0,                       421
+        page.example,  /console/,   Mozilla/5.0,                       421
+        m1.example,    /console/,   Mozilla/5.0,                       200
+        10.0.0.1:2379, /v2/keys/,   Mozilla/5.0,                       200
+        service,       /health,     Mozilla/5.0,                       200
+        service,       /metrics,    Mozilla/5.0,                       200
+        service,       /v2/keys/,   Go-http-client/1.1,                200
+        service,       /v2/keys/,   Mozilla/5.0 WindowsPowerShell/5.1, 200
+        """)
+    void checksTheHostOfABrowserThatSendsNoOrigin(String host, String path, String agent, int status) {
+        Map<String, String> headers = Map.of("User-Agent", agent);
+        Page refusal = rules(Set.of(), Set.of()).refusal(host, path, headers::get, false, false);
+        assertThat(refusal == null ? 200 : refusal.status()).isEqualTo(status);
+        assertThat(rules(Set.of(), Set.of()).refusal(host, path, headers::get, true, false))
+                .isNull();
     }
 
     @Test
     void opensTheConsoleBehindAReverseProxyWithTls() {
-        Map<String, String> typedUrl = Map.of("Sec-Fetch-Site", "none", "Sec-Fetch-Mode", "navigate");
-        assertThat(rules(Set.of(), Set.of()).refusal("proxy.example", typedUrl::get, false, true))
+        Map<String, String> typedUrl =
+                Map.of("User-Agent", "Mozilla/5.0", "Sec-Fetch-Site", "none", "Sec-Fetch-Mode", "navigate");
+        assertThat(rules(Set.of(), Set.of()).refusal("proxy.example", "/console/", typedUrl::get, false, true))
                 .isNull();
         Map<String, String> form = Map.of("Origin", "https://page.example", "Sec-Fetch-Mode", "navigate");
-        assertThat(rules(Set.of(), Set.of()).refusal("localhost", form::get, false, true))
+        assertThat(rules(Set.of(), Set.of()).refusal("localhost", "/", form::get, false, true))
                 .isNotNull();
     }
 
     @Test
     void aListOfHostsAlsoBindsTheOwnPage() {
-        Page refusal = rules(Set.of(), Set.of("a.com")).refusal("b.com", _ -> "same-origin", false, true);
+        Page refusal = rules(Set.of(), Set.of("a.com")).refusal("b.com", "/", _ -> "same-origin", false, true);
         assertThat(refusal).isNotNull();
     }
 

@@ -92,9 +92,10 @@ final class PeerServer {
 
     private void route(HttpServerRequest request) {
         String path = request.path();
+        String agent = Objects.requireNonNullElse(request.getHeader("User-Agent"), "");
         if (context.filter().isClosed() || path == null) {
             request.connection().close();
-        } else if (request.headers().contains("Origin")) {
+        } else if (request.headers().contains("Origin") || (!request.isSSL() && agent.startsWith("Mozilla/"))) {
             PeerResponses.text(request.response(), PeerResponses.FORBIDDEN, "no web page may call a peer port");
         } else if (path.equals("/raft")) {
             serveMessage(request);

@@ -142,6 +142,14 @@ class PeerServerTest {
     }
 
     @Test
+    void rejectsABrowserThatSendsNoOrigin() throws Exception {
+        assertResponse(
+                request("/raft/probing").header("User-Agent", "Mozilla/5.0").GET(),
+                403,
+                "no web page may call a peer port\n");
+    }
+
+    @Test
     void rejectsMessagesAboveTheLimit() throws Exception {
         List<byte[]> tooLong = new ArrayList<>(Collections.nCopies(64, new byte[1 << 20]));
         tooLong.add(new byte[1]);
