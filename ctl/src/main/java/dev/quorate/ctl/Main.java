@@ -83,7 +83,7 @@ public final class Main {
         } else if (cause instanceof OutOfMemoryError) {
             err.println("Error: out of memory, with a heap of "
                     + (Runtime.getRuntime().maxMemory() >> 20) + " MiB;"
-                    + " read fewer keys at once (get --limit, or export), or set QUORATE_JAVA_OPTS=-Xmx<size>");
+                    + " set a larger one with QUORATE_JAVA_OPTS=-Xmx<size>");
         } else {
             cause.printStackTrace(System.err);
         }

@@ -60,6 +60,7 @@ class OutputFailureTest {
         assertThat(report(new OutOfMemoryError("Java heap space")))
                 .startsWith("1 Error: out of memory")
                 .contains("QUORATE_JAVA_OPTS")
+                .doesNotContain("--limit")
                 .hasLineCount(1);
     }
 

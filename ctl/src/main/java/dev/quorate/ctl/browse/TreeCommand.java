@@ -33,13 +33,18 @@ final class TreeCommand {
     private static final class Node {
         private final Map<String, Node> children = new TreeMap<>();
         private boolean key;
+        private boolean folded; // has keys below the depth, which are only counted
         private int keys;
 
-        void add(String path) {
+        void add(String path, long depth) {
             Node node = this;
             node.keys++;
             int start = 0;
-            while (start < path.length()) {
+            for (int level = 0; start < path.length(); level++) {
+                if (depth > 0 && level == depth) {
+                    node.folded = true;
+                    return;
+                }
                 int slash = path.indexOf('/', start + 1);
                 int end = slash < 0 ? path.length() : slash;
                 node = node.children.computeIfAbsent(path.substring(start, end), any -> new Node());
@@ -54,20 +59,17 @@ final class TreeCommand {
             return KeyText.of(ByteText.bytes(part.startsWith("/") && !indent.isEmpty() ? part.substring(1) : part));
         }
 
-        void print(Output out, String indent, long depth) {
+        void print(Output out, String indent) {
             Iterator<Map.Entry<String, Node>> rest = children.entrySet().iterator();
             while (rest.hasNext()) {
                 Map.Entry<String, Node> entry = rest.next();
                 Node child = entry.getValue();
                 boolean last = !rest.hasNext();
-                boolean folded = depth == 1 && !child.children.isEmpty();
                 out.print(indent)
                         .print(last ? "\u2514\u2500\u2500 " : "\u251c\u2500\u2500 ")
                         .print(shown(entry.getKey(), indent));
-                out.println(folded ? "/ (" + child.keys + " keys)" : child.key ? "" : "/");
-                if (!folded) {
-                    child.print(out, indent + (last ? "    " : "\u2502   "), depth - 1);
-                }
+                out.println(child.folded ? "/ (" + child.keys + " keys)" : child.key ? "" : "/");
+                child.print(out, indent + (last ? "    " : "\u2502   "));
             }
         }
     }
@@ -78,13 +80,14 @@ final class TreeCommand {
         }
         Bytes prefix = arguments.count() == 0 ? Bytes.EMPTY : arguments.bytes(0);
         Client client = Session.of(arguments, console).timedCalls();
+        long depth = arguments.number("depth");
         Node root = new Node();
         new PagedRange(client, KeyRange.prefix(prefix), true)
                 .forEach(
                         new Progress(console, "tree"),
-                        each -> root.add(ByteText.raw(each.key()).substring(prefix.length())));
+                        each -> root.add(ByteText.raw(each.key()).substring(prefix.length()), depth));
         console.out().println(prefix.isEmpty() ? "." : KeyText.of(prefix));
-        root.print(console.out(), "", arguments.number("depth"));
+        root.print(console.out(), "");
         console.out().println(root.keys + " keys");
     }
 }

@@ -403,6 +403,8 @@ class CtlCommandsTest {
         assertThat(run("import", keys)).isEqualTo(new Program(0, "imported 2 keys\n", ""));
         assertThat(output("export a/")).isEqualTo(keys);
         prints("tree a/", "a/", "├── b", "└── c", "2 keys");
+        prints("tree --depth 1", ".", "└── a/ (2 keys)", "2 keys");
+        prints("tree --depth 2", ".", "└── a/", "    ├── b", "    └── c", "2 keys");
         output("put a/b 3");
         prints("history a/b", "revision 2: PUT, version 1", "  + 1", "revision 3: PUT, version 2", "  - 1", "  + 3");
     }
