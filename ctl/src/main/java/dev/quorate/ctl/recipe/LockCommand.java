@@ -40,7 +40,8 @@ final class LockCommand {
                     ETCD_LOCK_REV, and the command exits with the program's exit code. After a signal, the command keeps
                     the lock until the program exits. A second signal kills the program.
                     If the lock is lost, quoratectl sends SIGTERM to the program and its descendants, kills them after a
-                    tenth of the TTL, and exits with 1. etcdctl lets the program continue.\
+                    tenth of the TTL, and exits with 1. Except on Windows, they are also stopped if quoratectl is killed.
+                    etcdctl lets the program continue.\
                     """)
                 .flags(Flag.number(
                         "ttl", 10, "lease TTL in seconds, after which the lock is released if this process dies"))
@@ -68,12 +69,14 @@ final class LockCommand {
                 "ETCD_LOCK_REV", Bytes.utf8(Long.toString(own.header().revision())));
         boolean stops = OwnDefault.STOP_PROGRAM_WITHOUT_LOCK.appliesTo(arguments.program());
         ExitException failure;
-        try {
+        long graceMillis = ttl * GRACE_MILLIS_PER_TTL_SECOND;
+        try (Watchdog watchdog = new Watchdog(stops, own.kvs().get(0).key(), graceMillis)) {
             Process program = ChildProcess.start(arguments.bytesFrom(1), variables);
+            watchdog.watch(program);
             CompletableFuture.anyOf(program.onExit(), lock.lost()).join();
             if (lock.lost().isDone()) {
                 if (stops) {
-                    ChildProcess.stop(program, ttl * GRACE_MILLIS_PER_TTL_SECOND);
+                    ChildProcess.stop(program, graceMillis);
                     throw new ExitException(ExitException.FAILED, "stopped the program: " + LOST);
                 }
                 console.err()
@@ -81,6 +84,7 @@ final class LockCommand {
                         .flush();
             }
             int code = ChildProcess.await(program);
+            watchdog.leave();
             failure = code == 0 ? null : new ExitException(code, "exit status " + code);
         } catch (IOException e) {
             failure = new ExitException(ExitException.FAILED, FailureText.of(e));

@@ -119,6 +119,8 @@ class SafeCommandsTest extends EmbeddedNodes {
         Files.writeString(work.resolve("job"), """
             cd "${0%/*}"
             trap 'touch asked; exit 0' TERM
+            (sh -c 'trap "" TERM; echo $$ > orphan.tmp; mv orphan.tmp orphan; exec sleep 110' &)
+            until [ -e orphan ]; do sleep 0.05; done
             sh -c 'trap "" TERM; echo $$ > pid.tmp; mv pid.tmp pid; exec sleep 110' &
             wait
             """);
@@ -128,6 +130,9 @@ class SafeCommandsTest extends EmbeddedNodes {
         ProcessHandle child = ProcessHandle.of(
                         Long.parseLong(Files.readString(work.resolve("pid")).strip()))
                 .orElseThrow();
+        ProcessHandle orphan = ProcessHandle.of(
+                        Long.parseLong(Files.readString(work.resolve("orphan")).strip()))
+                .orElseThrow();
         try {
             succeeds("quoratectl del --prefix job/");
 
@@ -135,7 +140,10 @@ class SafeCommandsTest extends EmbeddedNodes {
             assertThat(holder.join().err()).contains("stopped the program", "the lock is lost");
             assertThat(work.resolve("asked")).exists();
             Conditions.await("the kill", () -> child.info().command().isEmpty()); // also if it is not reaped
+            Conditions.await(
+                    "the kill of the orphan", () -> orphan.info().command().isEmpty());
         } finally {
+            orphan.destroyForcibly();
             child.destroyForcibly();
         }
     }

@@ -119,6 +119,64 @@ class StartedProgramsIT {
     }
 
     @Test
+    void aKilledLockStopsItsProgramAndItsOrphansButNoDaemon() throws Exception {
+        Files.writeString(work.resolve("job"), """
+            stay='trap "" TERM; echo $$ > $0.tmp; mv $0.tmp $0; exec sleep 110'
+            trap 'touch asked; exit' TERM
+            (sh -c "$stay" orphan &)
+            (setsid sh -c "$stay" daemon &)
+            env -i sh -c "$stay" child &
+            wait
+            """);
+        Process holder = start("exec \"${0%/*/*}/bin/quoratectl\" lock killed -- sh job");
+        ProcessHandle orphan = awaitProcess("orphan");
+        ProcessHandle daemon = awaitProcess("daemon");
+        ProcessHandle child = awaitProcess("child");
+
+        holder.destroyForcibly();
+
+        Conditions.await("the kill of the child", () -> child.info().command().isEmpty());
+        Conditions.await("the kill of the orphan", () -> orphan.info().command().isEmpty());
+        assertThat(work.resolve("asked")).exists();
+        assertThat(read("err")).contains("stopping its program");
+        assertThat(daemon.info().command()).isPresent();
+    }
+
+    @Test
+    void theProgramOfALockReadsTheTerminalAndGetsCtrlC() throws Exception {
+        Files.writeString(work.resolve("job"), """
+            trap 'exit 7' INT
+            (trap '' INT HUP; sh -c 'echo $$ > left.tmp; mv left.tmp left; exec sleep 110' &)
+            read -r word < /dev/tty
+            echo "read $word, and $(wc -c) bytes of input"
+            while :; do sleep 0.05; done
+            """);
+        Process terminal = start(
+                "script -qec \"exec env --default-signal '${0%/*/*}/bin/quoratectl' lock typed sh job\" /dev/null");
+        ProcessHandle left = awaitProcess("left");
+        terminal.getOutputStream().write("tulip\n".getBytes(StandardCharsets.UTF_8));
+        terminal.getOutputStream().flush();
+        Conditions.await("the answer", () -> read("out").contains("read tulip, and 0 bytes"));
+
+        terminal.getOutputStream().write(3);
+        terminal.getOutputStream().flush();
+
+        assertThat(terminal.waitFor()).isEqualTo(7);
+        assertThat(holders("typed")).isZero();
+        assertThat(left.info().command())
+                .as("what a finished program leaves behind")
+                .isPresent();
+    }
+
+    private ProcessHandle awaitProcess(String pidFile) {
+        Conditions.await(pidFile, () -> Files.exists(work.resolve(pidFile)));
+        ProcessHandle process =
+                ProcessHandle.of(Long.parseLong(read(pidFile).strip())).orElseThrow();
+        started.add(process);
+        return process;
+    }
+
+    @Test
     void aSignalEndsAShellThatHasHeldALock() throws Exception {
         Process shell = start("exec \"${0%/*/*}/bin/quoratectl\" shell");
         shell.getOutputStream().write("lock over true\nput a b\n".getBytes(StandardCharsets.UTF_8));
