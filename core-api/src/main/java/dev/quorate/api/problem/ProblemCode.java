@@ -216,7 +216,7 @@ public enum ProblemCode {
      * <p>The instance continues when the cause is gone.
      */
     DATABASE_UNUSABLE(
-            "wait if a restore is running. Otherwise keep the instances running, save their data with \"quoratectl snapshot save\" (in an application, with Snapshots.save), and restore the tables from a backup"),
+            "wait if a restore is running. Otherwise keep the instances running, save their data with \"quoratectl snapshot save FILE --latest=false\" (in an application, with Snapshots.save), and restore the tables from a backup"),
     /**
      * The leader has found a corrupt snapshot or log row, and writes new snapshots. With the subject {@code obsolete},
      * it cannot delete old data.
@@ -278,7 +278,7 @@ public enum ProblemCode {
      * <p>Do not stop the member before you have saved a snapshot of it.
      */
     DISK_MISSING(
-            "do not stop the member: its writes are no longer durable. Save a snapshot at once, with \"quoratectl snapshot save FILE\" and this member as the endpoint (in an application, with Snapshots.save). If the directory was moved, move it back. Otherwise see docs/operators/disaster-recovery.md"),
+            "do not stop the member: its writes are no longer durable. Save a snapshot at once, with \"quoratectl snapshot save FILE --latest=false\" and this member as the endpoint (in an application, with Snapshots.save). If the directory was moved, move it back. Otherwise see docs/operators/disaster-recovery.md"),
     /**
      * With the autopilot, the volume is too small to replace the member.
      *

@@ -19,7 +19,7 @@ import org.postgresql.util.ServerErrorMessage;
 /** Gives a failure its kind and remedy, and removes passwords from its message. */
 final class Failures {
     static final String RESTORE =
-            "if a restore is running, wait for its end. Otherwise keep running instances up, save their data with \"quoratectl snapshot save\" (in an application, with Snapshots.save), and restore the whole schema from a backup. For a new store, choose an unused schema";
+            "if a restore is running, wait for its end. Otherwise keep running instances up, save their data with \"quoratectl snapshot save FILE --latest=false\" (in an application, with Snapshots.save), and restore the whole schema from a backup. For a new store, choose an unused schema";
     static final String STANDBY =
             "check the database's synchronous standby and its disk. If that standby was promoted, stop the former primary, or let the URL lead only to the new one";
     static final String PRIMARY = "let the URL lead to the writable primary, or list all servers in it";
@@ -90,13 +90,13 @@ final class Failures {
             new Rule(
                     "QS002",
                     Kind.UNUSABLE,
-                    "keep this instance running, because it may have the last copy of the former store, and save that with \"quoratectl snapshot save\" (in an application, with Snapshots.save). Then let the URL lead to the former store again, or stop the instances of the new one and restore the whole schema from a backup. To use the new store instead, restart this instance after the snapshot"),
+                    "keep this instance running, because it may have the last copy of the former store, and save that with \"quoratectl snapshot save FILE --latest=false\" (in an application, with Snapshots.save). Then let the URL lead to the former store again, or stop the instances of the new one and restore the whole schema from a backup. To use the new store instead, restart this instance after the snapshot"),
             UNREADABLE,
             new Rule("QS003", Kind.UNUSABLE, "upgrade Quorate on this instance"),
             new Rule(
                     "QS004",
                     Kind.UNUSABLE,
-                    "stop that server, and let the URL lead to the current primary; start no instance until then. If you have restored it on purpose, save the later writes with \"quoratectl snapshot save\" (in an application, with Snapshots.save) from each instance, keep the highest revision, remove the servers with a later timeline from the URL, and restart all instances"),
+                    "stop that server, and let the URL lead to the current primary; start no instance until then. If you have restored it on purpose, save the later writes with \"quoratectl snapshot save FILE --latest=false\" (in an application, with Snapshots.save) from each instance, keep the highest revision, remove the servers with a later timeline from the URL, and restart all instances"),
             new Rule("QS005", Kind.UNUSABLE, "give the schema its former name again. Or " + UPGRADE),
             new Rule("QS006", Kind.UNUSABLE, UPGRADE),
             new Rule("QS008", Kind.REJECTED, UPGRADE),

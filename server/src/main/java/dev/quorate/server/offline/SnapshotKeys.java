@@ -58,19 +58,29 @@ public final class SnapshotKeys implements AutoCloseable {
         if (!file.buckets().contains(Buckets.KEY.name())) {
             throw new SnapshotException("the file is not a snapshot of a v3 store", null);
         } else if (wanted != 0) {
-            Bytes compacted = new SnapshotRows(file).get(Buckets.META, Buckets.SCHEDULED_COMPACT_REVISION);
-            long first = compacted == null ? 1 : Math.max(1, RevisionKeys.main(compacted));
-            long last = first;
-            try (Cursor rows = file.scan(Buckets.KEY.name())) {
-                while (rows.next()) {
-                    last = Math.max(last, RevisionKeys.main(rows.key()));
-                }
-            }
+            long first = firstRevision();
+            long last = lastRevision();
             if (wanted < first || wanted > last) {
                 throw new SnapshotException(
                         "the snapshot has the revisions " + first + " to " + last + ", not " + wanted, null);
             }
         }
+    }
+
+    private long firstRevision() {
+        Bytes compacted = new SnapshotRows(file).get(Buckets.META, Buckets.SCHEDULED_COMPACT_REVISION);
+        return compacted == null ? 1 : Math.max(1, RevisionKeys.main(compacted));
+    }
+
+    /** Returns the revision of the store in the file. Reads all rows. */
+    public long lastRevision() {
+        long last = firstRevision();
+        try (Cursor rows = file.scan(Buckets.KEY.name())) {
+            while (rows.next()) {
+                last = Math.max(last, RevisionKeys.main(rows.key()));
+            }
+        }
+        return last;
     }
 
     /** Returns whether the file has a hash. Without one, damage within a value goes unnoticed. */

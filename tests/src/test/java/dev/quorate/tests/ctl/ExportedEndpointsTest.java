@@ -38,11 +38,11 @@ class ExportedEndpointsTest extends EmbeddedNodes {
         environment.put("ETCDCTL_COMMAND_TIMEOUT", "300ms");
         Program refused = run("quoratectl snapshot save " + last);
         assertThat(refused.exitCode()).isEqualTo(5);
-        assertThat(refused.err()).contains("name one member with --endpoints");
+        assertThat(refused.err()).contains("--latest=false --endpoints MEMBER");
         assertThat(last).doesNotExist();
 
         environment.remove("ETCDCTL_COMMAND_TIMEOUT");
-        assertThat(run("quoratectl snapshot save " + last + " --endpoints " + first.url)
+        assertThat(run("quoratectl snapshot save " + last + " --latest=false --endpoints " + first.url)
                         .out())
                 .startsWith("Snapshot saved");
     }

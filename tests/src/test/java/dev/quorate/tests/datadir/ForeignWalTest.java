@@ -211,7 +211,9 @@ class ForeignWalTest {
 
     private String save(Path data, String... flags) {
         return lines.run(
-                ("quoratectl snapshot save DIR/saved.db --data-dir " + data + " " + String.join(" ", flags)).strip(),
+                ("quoratectl snapshot save DIR/saved.db --no-clobber=false --data-dir " + data + " "
+                                + String.join(" ", flags))
+                        .strip(),
                 work);
     }
 

@@ -63,7 +63,7 @@ class SavedMemberTest {
             }
             FileTree before = FileTree.read(data());
 
-            assertThat(lines.run(SAVE + flags, work))
+            assertThat(lines.run(SAVE + " --no-clobber=false" + flags, work))
                     .as(state.name())
                     .startsWith("0 Snapshot saved")
                     .containsPattern("\nCluster ID [0-9a-f]+, term [1-9][0-9]*, index [1-9][0-9]*\n");

@@ -233,10 +233,11 @@ class PostgresOperationsIT {
             String endpoints = "--endpoints=" + server.endpoint();
             String file = work.resolve("last.db").toString();
             call(server, ROOT, "snapshot", "save", file);
-            Program saved = ctl(endpoints, ROOT, "--dial-timeout=60s", "snapshot", "save", file);
+            Program saved = ctl(endpoints, ROOT, "--dial-timeout=60s", "snapshot", "save", file, "--latest=false");
             assertThat(saved.exitCode()).as("%s", saved).isZero();
             assertThat(ctl("snapshot", "status", file, "-wjson").out()).contains(revision);
-            Program refused = ctl(endpoints, "--user=root:wrong", "--dial-timeout=60s", "snapshot", "save", file);
+            Program refused = ctl(
+                    endpoints, "--user=root:wrong", "--dial-timeout=60s", "snapshot", "save", file, "--latest=false");
             assertThat(refused.err()).contains("authentication failed");
             assertThat(server.etcdctl(ROOT, "--dial-timeout=60s", "watch", "key")
                             .err())

@@ -32,7 +32,7 @@ public final class ReplacedServers {
             throw new SharedLogException(
                     SharedLogException.Kind.UNUSABLE,
                     "a database server has answered that another one had replaced, so two servers may act as the primary",
-                    "let the URL lead only to the current primary. Before you go back to a former one, save the later writes with \"quoratectl snapshot save\" (in an application, with Snapshots.save). Then, if the former server is meant to be the primary again, restart it. If you have switched back to a former schema or database on purpose, restart this instance, and run \"quoratectl discard-history\" (beside applications, against a temporary quorated on this database)");
+                    "let the URL lead only to the current primary. Before you go back to a former one, save the later writes with \"quoratectl snapshot save FILE --latest=false\" (in an application, with Snapshots.save). Then, if the former server is meant to be the primary again, restart it. If you have switched back to a former schema or database on purpose, restart this instance, and run \"quoratectl discard-history\" (beside applications, against a temporary quorated on this database)");
         }
     }
 

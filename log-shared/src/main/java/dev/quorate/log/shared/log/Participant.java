@@ -558,7 +558,7 @@ final class Participant implements SnapshotLoader.Host {
             throw new SharedLogException(
                     Kind.UNUSABLE,
                     "this instance has to load the store again, but keeps its data, which differs from another instance's",
-                    "save its data with \"quoratectl snapshot save\" (in an application, with Snapshots.save) if you need it, and then restart it");
+                    "save its data with \"quoratectl snapshot save FILE --latest=false\" (in an application, with Snapshots.save) if you need it, and then restart it");
         }
         LOG.atInfo()
                 .addKeyValue("row", row())
