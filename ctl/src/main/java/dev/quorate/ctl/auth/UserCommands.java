@@ -88,7 +88,8 @@ final class UserCommands {
         String password =
                 arguments.bool(INTERACTIVE.name()) ? askTwice(arguments.text(0), console) : firstLine(console);
         if (password.indexOf('\ufffd') >= 0 || password.indexOf('\0') >= 0) {
-            throw ExitException.badArguments("the password is not UTF-8 text: convert it with iconv -t UTF-8");
+            throw ExitException.badArguments(
+                    "the password is not UTF-8 text: convert it with iconv -f ENCODING -t UTF-8");
         }
         return password;
     }

@@ -92,7 +92,8 @@ public record Console(
         try {
             return line == null ? null : Utf8Text.decode(ByteText.bytes(line).toArray());
         } catch (IllegalArgumentException e) {
-            throw ExitException.badArguments("the password is not UTF-8 text: convert it with iconv -t UTF-8");
+            throw ExitException.badArguments(
+                    "the password is not UTF-8 text: convert it with iconv -f ENCODING -t UTF-8");
         }
     }
 
