@@ -47,7 +47,7 @@
 {{/* It comes after the other checks, so that an upgrade that has lost its values is told that first. */}}
 {{- define "quorate.checkAccess" }}
 {{- if not (or .Values.rootPassword.existingSecret (get (default dict .Values.settings) "trusted-ca-file") .Values.allowAnonymous) }}
-  {{- fail "every pod could read and write all keys; to enable authentication, run \"kubectl create secret generic quorate-root --from-literal=password=PASSWORD\" and set rootPassword.existingSecret=quorate-root. Or require client certificates with settings.trusted-ca-file, or accept an open cluster with allowAnonymous=true" }}
+  {{- fail "every pod could read and write all keys; to enable authentication, run \"kubectl create secret generic quorate-root --from-literal=password=PASSWORD\" and set rootPassword.existingSecret=quorate-root. Or require client certificates with clientTls.existingSecret and settings.trusted-ca-file, or accept an open cluster with allowAnonymous=true" }}
 {{- end }}
 {{- end }}
 
