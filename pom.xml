@@ -86,7 +86,7 @@
     <jackson.version>2.23.1</jackson.version> <!-- Vert.x requires Jackson 2 -->
     <jagged.version>1.0.0</jagged.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
-    <jetcd.version>0.8.7</jetcd.version>
+    <jetcd.version>0.8.7</jetcd.version> <!-- 0.8.8 returns to Vert.x 4, and the tests have the server's Vert.x 5 on their class path -->
     <jimfs.version>1.3.2</jimfs.version>
     <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
@@ -109,7 +109,7 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <spring-boot.version>4.2.1</spring-boot.version>
     <spring-cloud.version>5.1.1</spring-cloud.version>
-    <shedlock.version>7.12.0</shedlock.version>
+    <shedlock.version>7.12.0</shedlock.version> <!-- 7.13.0 lacks shedlock-spring, which dev/test/spring needs -->
     <spring-security.version>7.2.1</spring-security.version>
     <spring-integration.version>7.2.1</spring-integration.version>
     <vertx.version>5.2.5</vertx.version>
