@@ -92,7 +92,7 @@ final class Conversion {
         if (transformer == null) {
             long nowNanos = v2.syncedNanos() != 0 ? v2.syncedNanos() : clock.wallMillis() * NANOS_PER_MILLI;
             Leases granted = new Leases(store, leases, nowNanos);
-            transformer = new DefaultTransformer(settings.ttl() == TtlMode.LEASE ? granted::grant : file -> 0);
+            transformer = new DefaultTransformer(settings.ttl() == TtlMode.LEASE ? granted::of : node -> 0);
         }
         transformer.transform(nodes.selected(), key -> {
             keys.add(key);

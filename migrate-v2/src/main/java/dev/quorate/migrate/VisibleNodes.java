@@ -60,7 +60,8 @@ final class VisibleNodes {
                 if (!node.isDirectory()) {
                     noteChanges(node);
                 }
-                if (node.isDirectory() && children.isEmpty() && node != directory) {
+                boolean marked = ttl == TtlMode.LEASE && Leases.closestWithTtl(node) != null;
+                if (node.isDirectory() && children.isEmpty() && node != directory && !marked) {
                     omit(Reason.EMPTY_DIRECTORY, key);
                 }
             }
@@ -83,7 +84,7 @@ final class VisibleNodes {
 
     private void noteChanges(V2Node file) {
         String name = name(file);
-        if (ttl != TtlMode.LEASE && Leases.expiry(file) != 0) {
+        if (ttl != TtlMode.LEASE && Leases.closestWithTtl(file) != null) {
             differences.add(Kind.PERMANENT, name);
         }
         if (!ByteText.encode(V2Store.KEYS + name).equals(file.path())

@@ -134,7 +134,7 @@ final class MigrationTest {
         assertThat(RecordedMember.keys(folder).stream()
                         .filter(key -> key.lease() != 0)
                         .map(key -> key.key().toUtf8()))
-                .containsExactly("/ttl/long", "/ttl/refresh", "/ttldir/in");
+                .containsExactly("/ttl/long", "/ttl/refresh", "/ttldir/in", "_v2/ttldir/");
     }
 
     @Test

@@ -18,12 +18,14 @@ import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
+import dev.quorate.api.model.V2Layout;
 import dev.quorate.api.text.KeyText;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ErrorText;
 import dev.quorate.ctl.client.PagedRange;
 import dev.quorate.ctl.io.Console;
 import dev.quorate.ctl.io.Progress;
+import dev.quorate.migrate.live.LiveCopy;
 import dev.quorate.migrate.live.LiveTarget;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -36,6 +38,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +56,9 @@ import org.jspecify.annotations.Nullable;
  * Between runs, the checksum in the job shows each put and each deletion of another client. It is the sum of a hash of
  * key and mod revision over all keys of the copy. Keys of the transaction that stores it count with the revision 0,
  * since theirs is not known yet. Keys with a lease of the copy do not count, since they expire.
+ *
+ * <p>The markers of directories are not keys of the copy. The first transaction of a run is preceded by the deletion of
+ * those that an earlier run has left, since their directories may have lost their TTLs.
  */
 final class KvTarget implements LiveTarget {
     static final Bytes POSITION = Bytes.utf8("quorate.migrate-v2");
@@ -62,6 +69,7 @@ final class KvTarget implements LiveTarget {
     private final Bytes jobKey;
     private final CopyLeases leases;
     private final Map<Bytes, Written> own = new HashMap<>();
+    private boolean markersDeleted;
     private long checksum;
     private long jobRevision;
     private long position = -1;
@@ -253,13 +261,41 @@ final class KvTarget implements LiveTarget {
 
     @Override
     public void put(List<Put> puts, long index) {
+        if (!markersDeleted) {
+            deleteMarkers();
+            markersDeleted = true;
+        }
         commit(operations(puts, leases.grant(client, puts)), index);
     }
 
-    private static List<RequestOp> operations(List<Put> puts, long[] leaseIds) {
+    private void deleteMarkers() {
+        try {
+            PagedRange markers = new PagedRange(client, KeyRange.prefix(V2Layout.marker(prefix)), false);
+            Stream.iterate(markers.next(), Objects::nonNull, _ -> markers.next())
+                    .filter(marker -> leases.isOwn(marker.lease()))
+                    .<RequestOp>map(marker -> DeleteRangeRequest.of(KeyRange.single(marker.key())))
+                    .gather(Gatherers.windowFixed(LiveCopy.BATCH))
+                    .forEach(deletions -> client.txn(new TxnRequest(List.of(), deletions, List.of())));
+        } catch (EtcdException e) {
+            if (!e.is(EtcdError.PERMISSION_DENIED)) { // such a user has written none
+                throw e;
+            }
+        }
+    }
+
+    private static boolean isMarker(RequestOp operation) {
+        return key(operation).startsWith(V2Layout.marker(Bytes.EMPTY));
+    }
+
+    private List<RequestOp> operations(List<Put> puts, long[] leaseIds) {
         List<RequestOp> operations = new ArrayList<>();
         for (int i = 0; i < leaseIds.length; i++) {
-            operations.add(PutRequest.of(puts.get(i).key(), puts.get(i).value()).withLease(leaseIds[i]));
+            Put put = puts.get(i);
+            Bytes value = put.key().equals(put.directory())
+                    ? V2Layout.migratedTtl(console.timer().wallMillis() + put.ttlSeconds() * 1000)
+                    : put.value();
+            operations.add(PutRequest.of(put.isDirectory() ? V2Layout.marker(put.key()) : put.key(), value)
+                    .withLease(leaseIds[i]));
         }
         return operations;
     }
@@ -288,6 +324,9 @@ final class KvTarget implements LiveTarget {
         conditions.add(Compare.number(jobKey, CompareTarget.MOD, CompareResult.EQUAL, jobRevision));
         long sum = checksum;
         for (RequestOp change : changes) {
+            if (isMarker(change)) {
+                continue;
+            }
             Bytes key = key(change);
             Written last = own.get(key);
             long revision = last == null ? 0 : last.revision();
@@ -315,7 +354,7 @@ final class KvTarget implements LiveTarget {
         saved = job;
         for (RequestOp change : changes) {
             checksum -= share(key(change), own.remove(key(change)));
-            if (change instanceof PutRequest put) {
+            if (change instanceof PutRequest put && !isMarker(put)) {
                 remember(put.key(), new Written(jobRevision, put.lease()));
             }
         }
@@ -325,6 +364,10 @@ final class KvTarget implements LiveTarget {
         try {
             return client.txn(request);
         } catch (EtcdException e) {
+            if (e.is(EtcdError.PERMISSION_DENIED) && request.success().stream().anyMatch(KvTarget::isMarker)) {
+                throw new IllegalArgumentException("cannot store the TTL of a directory: " + ErrorText.of(e)
+                        + "; let --user read and write the prefix " + KeyText.of(V2Layout.marker(prefix)));
+            }
             if (!ErrorText.isTooLarge(e)) {
                 throw e;
             }

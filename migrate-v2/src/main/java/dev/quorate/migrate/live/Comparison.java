@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,9 +30,9 @@ final class Comparison implements V2Cluster.Listing {
 
     private final long index;
     private final long position;
-    private final Predicate<LiveNode> selection;
     private final Bytes prefix;
     private final CopiedKeys copied;
+    private final TtlMode ttl;
     private final boolean withLeases;
     private final Consumer<List<Put>> batches;
 
@@ -54,23 +53,22 @@ final class Comparison implements V2Cluster.Listing {
     /**
      * @param index index of the listing
      * @param position position of the copy
-     * @param selection selects the files to copy
-     * @param withLeases whether files with a TTL get leases
+     * @param withLeases whether nodes with a TTL get their leases now
      * @param batches receives the files that the copy lacks or has in another state
      */
     Comparison(
             long index,
             long position,
-            Predicate<LiveNode> selection,
             Bytes prefix,
             CopiedKeys copied,
+            TtlMode ttl,
             boolean withLeases,
             Consumer<List<Put>> batches) {
         this.index = index;
         this.position = position;
-        this.selection = selection;
         this.prefix = prefix;
         this.copied = copied;
+        this.ttl = ttl;
         this.withLeases = withLeases;
         this.batches = batches;
     }
@@ -86,7 +84,7 @@ final class Comparison implements V2Cluster.Listing {
             outside++;
             return;
         }
-        if (!selection.test(file)) {
+        if (ttl == TtlMode.DROP && file.ttlSeconds() > 0) {
             omitted.add(new Omitted(Reason.TTL, key.toUtf8()));
             return;
         }
@@ -111,7 +109,7 @@ final class Comparison implements V2Cluster.Listing {
             oldDifferent = key;
         }
         if (held == null || !equal || held.expires() || wanted.expires()) {
-            add(new Put(key, value, wanted.expires() ? file.ttlSeconds() : 0));
+            add(new Put(key, value, wanted.expires() ? file.ttlSeconds() : 0, file.directory()));
         }
     }
 
@@ -120,7 +118,18 @@ final class Comparison implements V2Cluster.Listing {
         if (directory.ttlSeconds() > 0) {
             expiringDirectories.add(directory.key());
         }
-        if (empty && directory.key().concat(Bytes.utf8("/")).startsWith(prefix)) {
+        Bytes path = directory.key().concat(Bytes.utf8("/"));
+        boolean marked = ttl == TtlMode.LEASE && directory.ttlSeconds() > 0;
+        if (marked && path.startsWith(prefix)) {
+            if (withLeases) {
+                add(new Put(path, Bytes.EMPTY, directory.ttlSeconds(), directory.directory()));
+            }
+        } else if (marked && prefix.startsWith(path)) {
+            throw new IllegalArgumentException("the prefix selects only a part of the directory " + KeyText.of(path)
+                    + ", which expires, so a renewal of its TTL would not reach the copied keys: copy it whole with"
+                    + " --prefix " + KeyText.of(directory.directory())
+                    + ", or make the keys permanent with --ttl=keep");
+        } else if (empty && path.startsWith(prefix)) {
             omitted.add(new Omitted(Reason.EMPTY_DIRECTORY, directory.key().toUtf8()));
         }
     }

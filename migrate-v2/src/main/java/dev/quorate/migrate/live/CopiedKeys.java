@@ -85,8 +85,9 @@ final class CopiedKeys {
 
     void put(List<Put> puts, long position) {
         target.put(puts, position);
-        puts.forEach(put -> contents.put(put.key(), Content.of(put.value(), put.ttlSeconds() > 0)));
-        stored += puts.size();
+        List<Put> files = puts.stream().filter(put -> !put.isDirectory()).toList();
+        files.forEach(put -> contents.put(put.key(), Content.of(put.value(), put.ttlSeconds() > 0)));
+        stored += files.size();
     }
 
     /** Deletes keys in transactions of bounded size. Only the last one stores the later position. */

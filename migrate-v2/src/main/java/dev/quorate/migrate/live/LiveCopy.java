@@ -45,7 +45,7 @@ public final class LiveCopy {
     private static final long POLL_MILLIS = 200;
     private static final long RETRY_MILLIS = 1_000;
     private static final int RETRIES_MAX = 60;
-    private static final LiveEvent WAKE_UP = new LiveEvent("stop", new LiveNode(Bytes.EMPTY, null, 0, 0));
+    private static final LiveEvent WAKE_UP = new LiveEvent("stop", new LiveNode(Bytes.EMPTY, null, 0, 0, Bytes.EMPTY));
 
     private final V2Cluster source;
     private final LiveTarget target;
@@ -218,7 +218,7 @@ public final class LiveCopy {
         LargestBatch largest = new LargestBatch();
         Comparison planned = source.list(
                 keys -> listed.accept("checking", keys),
-                index -> new Comparison(index, position, this::isCopied, prefix, copied, false, largest));
+                index -> new Comparison(index, position, prefix, copied, ttl, false, largest));
         Job job = new Job(source.cluster(), prefix, ttl);
         String conflict = conflict(saved, job, planned);
         if (conflict != null) {
@@ -227,6 +227,13 @@ public final class LiveCopy {
         }
         planned.flush();
         target.prepare(job, largest.puts);
+        if (ttl == TtlMode.LEASE) {
+            planned.expiringDirectories().stream()
+                    .map(path -> path.concat(Bytes.utf8("/")))
+                    .filter(path -> path.startsWith(prefix))
+                    .findFirst()
+                    .ifPresent(path -> target.prepare(job, List.of(new Put(path, Bytes.EMPTY, 0))));
+        }
         if (!job.equals(saved) && copied.hasValues()) {
             position = 0; // the old position says nothing about the keys of this job
         }
@@ -305,8 +312,7 @@ public final class LiveCopy {
                 throw new IllegalStateException("the index of the source has gone back from " + position + " to "
                         + index + ": its data was replaced; the new cluster keeps its keys");
             }
-            return new Comparison(
-                    index, position, this::isCopied, prefix, copied, withLeases, puts -> copied.put(puts, position));
+            return new Comparison(index, position, prefix, copied, ttl, withLeases, puts -> copied.put(puts, position));
         });
         comparison.flush();
         copied.delete(comparison.surplus(), position, position);

@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param key path of the node
  * @param value value of a file; null for a directory and in the event of a deletion
  * @param modifiedIndex index of the last change
- * @param ttlSeconds time that is left until the node or a directory above it expires; 0 if it does not expire
+ * @param ttlSeconds time that is left of its own TTL, or else of that of {@code directory}; 0 if it does not expire
+ * @param directory as in {@link LiveTarget.Put}
  */
-record LiveNode(Bytes key, @Nullable Bytes value, long modifiedIndex, long ttlSeconds) {
+record LiveNode(Bytes key, @Nullable Bytes value, long modifiedIndex, long ttlSeconds, Bytes directory) {
     /** Returns whether listings omit the node. */
     boolean isHidden() {
         return key.toUtf8().contains("/_");

@@ -18,11 +18,24 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.STABLE)
 public interface LiveTarget {
     /**
-     * Key to store.
+     * Key to store, or a directory that expires. A directory follows its content, and the target does not list it.
      *
-     * @param ttlSeconds TTL of the key; 0 for none
+     * @param key path of the node; that of a directory ends with a slash
+     * @param ttlSeconds TTL of the node; 0 for none
+     * @param directory path of the directory to which that TTL belongs, which may be the node itself; empty for a file
+     *     with a TTL of its own
      */
-    record Put(Bytes key, Bytes value, long ttlSeconds) {}
+    record Put(Bytes key, Bytes value, long ttlSeconds, Bytes directory) {
+        /** Creates a put that shares no TTL. */
+        public Put(Bytes key, Bytes value, long ttlSeconds) {
+            this(key, value, ttlSeconds, Bytes.EMPTY);
+        }
+
+        /** Returns whether the node is a directory. */
+        public boolean isDirectory() {
+            return key.at(key.length() - 1) == '/';
+        }
+    }
 
     /**
      * Key in the target.

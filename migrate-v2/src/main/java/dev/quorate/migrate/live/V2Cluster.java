@@ -174,7 +174,9 @@ final class V2Cluster {
         try (JsonParser body = JSON.createParser(in)) {
             LiveEvent event = status == 200
                     ? event(body)
-                    : new LiveEvent("", new LiveNode(Bytes.EMPTY, null, expect(EVENT_INDEX_CLEARED, status, body), 0));
+                    : new LiveEvent(
+                            "",
+                            new LiveNode(Bytes.EMPTY, null, expect(EVENT_INDEX_CLEARED, status, body), 0, Bytes.EMPTY));
             checkCluster(headers);
             while (body.nextToken() != null) {} // so that the connection can be used again
             return Optional.ofNullable(event);
@@ -206,7 +208,7 @@ final class V2Cluster {
     }
 
     private static LiveNode single(JsonParser body) throws IOException {
-        Fields node = new Fields(0);
+        Fields node = new Fields(null);
         while (body.nextToken() == JsonToken.FIELD_NAME) {
             node.read(body);
         }
@@ -215,15 +217,15 @@ final class V2Cluster {
 
     /** Fields of a node that were read so far. */
     private static final class Fields {
-        private final long parentTtl;
+        private final @Nullable Fields above; // the closest directory with a TTL
         private String key = "";
         private @Nullable Bytes value;
         private long modifiedIndex;
         private long ttl;
         private boolean hasChildren;
 
-        Fields(long parentTtl) {
-            this.parentTtl = parentTtl;
+        Fields(@Nullable Fields above) {
+            this.above = above;
         }
 
         /** Reads a field and its value. */
@@ -240,12 +242,10 @@ final class V2Cluster {
             }
         }
 
-        long effectiveTtl() {
-            return ttl == 0 ? parentTtl : parentTtl == 0 ? ttl : Math.min(ttl, parentTtl);
-        }
-
         LiveNode toNode() {
-            return new LiveNode(Bytes.utf8(key), value, modifiedIndex, effectiveTtl());
+            Fields owner = ttl > 0 || above == null ? this : above;
+            Bytes directory = owner.ttl > 0 && owner.value == null ? Bytes.utf8(owner.key + "/") : Bytes.EMPTY;
+            return new LiveNode(Bytes.utf8(key), value, modifiedIndex, owner.ttl, directory);
         }
     }
 
@@ -253,7 +253,7 @@ final class V2Cluster {
     private static void nodes(JsonParser body, Listing listing, LongConsumer progress) throws IOException {
         long files = 0;
         Deque<Fields> open = new ArrayDeque<>();
-        open.push(new Fields(0));
+        open.push(new Fields(null));
         while (!open.isEmpty()) {
             Fields node = open.element();
             JsonToken token = body.nextToken();
@@ -265,7 +265,7 @@ final class V2Cluster {
                 }
             } else if (token == JsonToken.START_OBJECT) {
                 node.hasChildren = true;
-                open.push(new Fields(node.effectiveTtl()));
+                open.push(new Fields(node.ttl > 0 ? node : node.above));
             } else if (token == JsonToken.END_OBJECT) {
                 open.pop();
                 if (node.value != null) {

@@ -277,7 +277,7 @@ final class RandomCopies {
                 .contains("compared " + expected.size() + " keys")
                 .endsWith("the copy is complete up to index " + source.tree().index + "\n");
         target.keys(prefix).forEach((key, stored) -> {
-            long seconds = ttl.equals("lease") ? source.tree().ttl(key) : 0;
+            long seconds = ttl.equals("lease") ? source.tree().closestTtl(key) : 0;
             tally.countIf(Check.TTL, seconds > 0);
             assertThat(stored.lease() == 0 ? 0 : target.grantedTtl(stored.lease()))
                     .as("TTL of %s", key)

@@ -120,6 +120,10 @@ record V2History(List<Step> steps) {
         Map<String, String> content = new TreeMap<>();
         for (KeyValue pair : keys) {
             String key = pair.key().toUtf8();
+            if (key.startsWith("_v2/")) {
+                content.put(key, pair.value().isEmpty() ? "expires with a directory above" : "has a TTL");
+                continue;
+            }
             String details = key.startsWith("/")
                     ? pair.lease() == 0 ? "" : " with a lease"
                     : " " + List.of(pair.createRevision(), pair.modRevision(), pair.version(), pair.lease());
@@ -244,16 +248,25 @@ record V2History(List<Step> steps) {
             for (var named : nodes.entrySet()) {
                 String path = named.getKey();
                 Node file = named.getValue();
-                if (file.value() == null
+                boolean expires = options.ttl().equals("lease")
+                        && nodes.keySet().stream()
+                                .anyMatch(above -> (path + "/").startsWith(above + "/")
+                                        && requireNonNull(nodes.get(above)).expiry() != 0);
+                if ((file.value() == null && !expires)
                         || !path.startsWith(options.prefix())
                         || (path.contains("/_") && !options.hidden())
                         || (file.expiry() != 0 && options.ttl().equals("drop"))) {
                     continue;
                 }
-                boolean expires = nodes.keySet().stream()
-                        .anyMatch(above -> (path + "/").startsWith(above + "/")
-                                && requireNonNull(nodes.get(above)).expiry() != 0);
-                long lease = expires && options.ttl().equals("lease") ? ++granted : 0;
+                long lease = expires ? 1 : 0;
+                granted += expires && file.expiry() != 0 ? 1 : 0;
+                if (file.value() == null) {
+                    Bytes marker = Bytes.utf8("_v2" + path + "/");
+                    all.put(
+                            marker.toUtf8(),
+                            new KeyValue(marker, 0, 0, 0, Bytes.utf8(file.expiry() == 0 ? "" : "TTL"), lease));
+                    continue;
+                }
                 all.putIfAbsent(path, new KeyValue(Bytes.utf8(path), 0, 0, 0, Bytes.utf8(file.value()), lease));
                 if (!all.get(path).value().toUtf8().equals(file.value())) {
                     return Optional.empty();

@@ -78,6 +78,12 @@ final class V2Tree {
         return own == 0 || above == 0 ? own + above : Math.min(own, above);
     }
 
+    /** Returns the TTL of a node, or else of the closest directory above it that has one; 0 if none does. */
+    long closestTtl(String path) {
+        long own = path.isEmpty() ? 0 : requireNonNull(nodes.get(path)).ttl();
+        return own > 0 || path.isEmpty() ? own : closestTtl(parent(path));
+    }
+
     /** Returns the values that a copy must have. */
     Map<String, String> files(String prefix, String ttlMode) {
         Map<String, String> files = new TreeMap<>();

@@ -116,8 +116,7 @@ final class DirectoryExpiry {
                         store,
                         directory,
                         now.header().revision(),
-                        key -> key.modRevision() < expiredAt
-                                && (NodeLeases.isOfFile(key.lease()) || NodeLeases.isOfDirectory(key.lease()))))
+                        key -> key.modRevision() < expiredAt && NodeLeases.isOfNode(key.lease())))
                 .thenCompose(keys -> {
                     if (keys.isEmpty()) {
                         return CompletableFuture.completedFuture(null);

@@ -12,6 +12,7 @@ import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseOp;
 import dev.quorate.api.model.TxnResponse;
+import dev.quorate.api.model.V2Layout;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -39,8 +40,8 @@ import java.util.function.LongSupplier;
  */
 final class NodeLeases {
     private static final long FILE = 0x7632;
-    private static final long DIRECTORY = 0x7664;
-    private static final int TYPE_SHIFT = 48;
+    private static final long DIRECTORY = V2Layout.DIRECTORY_LEASE;
+    private static final int TYPE_SHIFT = V2Layout.TYPE_SHIFT;
     private static final int TIME_SHIFT = 12;
     private static final long TIME_MAX = (1L << 36) - 1;
     private static final int COUNTER_MASK = (1 << TIME_SHIFT) - 1;
@@ -130,7 +131,9 @@ final class NodeLeases {
         return leases.timeToLive(lease, false).thenApply(left -> left.ttlSeconds() < 0);
     }
 
-    /** Returns the time at which each lease expires. Asks the leader only for leases of v3 clients. */
+    /**
+     * Returns the time at which each lease expires. Asks the leader only for leases of v3 clients and migrated files.
+     */
     CompletableFuture<Map<Long, Instant>> expirations(Iterable<KeyValue> files) {
         Map<Long, Instant> times = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> pending = new ArrayList<>();
@@ -153,6 +156,11 @@ final class NodeLeases {
     /** Returns the time at which a lease of a v2 file expires. */
     static Instant expiration(long lease) {
         return Instant.ofEpochMilli((lease >>> TIME_SHIFT & TIME_MAX) * MILLIS / SIXTEENTHS);
+    }
+
+    /** Returns whether a lease is the TTL of a file or directory, and not that of a v3 client. */
+    static boolean isOfNode(long lease) {
+        return isOfFile(lease) || isOfDirectory(lease) || lease >>> TYPE_SHIFT == V2Layout.MIGRATED_FILE_LEASE;
     }
 
     static boolean isOfDirectory(long lease) {
