@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MirrorBatch {
     private final Client target;
+    private final MirrorLeases leases;
     private final int operationsMax;
     private final Consumer<String> warnings;
     private final AtomicLong written = new AtomicLong();
@@ -38,15 +40,18 @@ final class MirrorBatch {
     private long joinedBytesMax = 1 << 20;
     private boolean warned;
 
-    /** A put, or without a value a deletion. */
-    record Change(Bytes key, @Nullable Bytes value) {
-        private RequestOp operation() {
-            return value == null ? DeleteRangeRequest.of(KeyRange.single(key)) : PutRequest.of(key, value);
+    /** A put, or without a value a deletion. The lease is that of the source; 0 for none. */
+    record Change(Bytes key, @Nullable Bytes value, long lease) {
+        private RequestOp operation(long targetLease) {
+            return value == null
+                    ? DeleteRangeRequest.of(KeyRange.single(key))
+                    : PutRequest.of(key, value).withLease(targetLease);
         }
     }
 
-    MirrorBatch(Client target, int operationsMax, Consumer<String> warnings) {
+    MirrorBatch(Client target, MirrorLeases leases, int operationsMax, Consumer<String> warnings) {
         this.target = target;
+        this.leases = leases;
         this.operationsMax = operationsMax;
         this.warnings = warnings;
         joinedOperationsMax = operationsMax;
@@ -85,11 +90,19 @@ final class MirrorBatch {
 
     private void write(List<List<Change>> some) {
         List<Change> all = some.stream().flatMap(List::stream).toList();
+        List<Long> ids = leases.of(all);
+        List<RequestOp> operations = IntStream.range(0, all.size())
+                .mapToObj(i -> all.get(i).operation(ids.get(i)))
+                .toList();
         try {
-            target.txn(new TxnRequest(
-                    List.of(), all.stream().map(Change::operation).toList(), List.of()));
+            target.txn(new TxnRequest(List.of(), operations, List.of()));
             written.addAndGet(all.size());
         } catch (EtcdException e) {
+            if (e.is(EtcdError.LEASE_NOT_FOUND)) {
+                leases.replaceAll();
+                write(some);
+                return;
+            }
             boolean tooMany = e.is(EtcdError.TOO_MANY_OPS);
             boolean tooLarge = tooMany || ErrorText.isTooLarge(e);
             if (!tooLarge && !e.is(EtcdError.PERMISSION_DENIED)) {

@@ -3,11 +3,14 @@ package dev.quorate.ctl.tool;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.model.WatchResponse;
+import dev.quorate.api.platform.OwnDefault;
 import dev.quorate.ctl.channel.Certificates;
 import dev.quorate.ctl.client.Client;
 import dev.quorate.ctl.client.ClientSettings;
@@ -23,13 +26,17 @@ import dev.quorate.ctl.session.Session;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** {@code make-mirror}: copies keys to another cluster and keeps the copy up to date. */
 final class MirrorCommand {
     private static final long REPORT_NANOS = 30_000_000_000L;
+    private static final long LOSS_CHECK_NANOS = 200_000_000;
 
     private final Client source;
     private final MirrorBatch batch;
+    private final MirrorLeases leases;
+    private final boolean withLeases;
     private final Bytes prefix;
     private final Bytes targetPrefix;
 
@@ -38,8 +45,11 @@ final class MirrorCommand {
         this.prefix = arguments.bytes("prefix");
         Bytes given = arguments.bytes("dest-prefix");
         this.targetPrefix = given.isEmpty() && !arguments.bool("no-dest-prefix") ? prefix : given;
+        this.withLeases = OwnDefault.MIRROR_LEASES.appliesTo(arguments.program());
+        this.leases = new MirrorLeases(source, target);
         this.batch = new MirrorBatch(
                 target,
+                leases,
                 Math.clamp(arguments.number("max-txn-ops"), 1, Integer.MAX_VALUE),
                 text -> console.err().println("warning: " + text).flush());
     }
@@ -74,7 +84,9 @@ final class MirrorCommand {
         Client target = session.client(targetSettings(arguments, session, console));
         MirrorCommand mirror = new MirrorCommand(session.client(), target, arguments, console);
         mirror.report(console);
-        mirror.copy(arguments.number("rev"), console);
+        try (mirror.leases) {
+            mirror.copy(arguments.number("rev"), console);
+        }
     }
 
     private static ClientSettings targetSettings(Arguments arguments, Session session, Console console) {
@@ -122,18 +134,28 @@ final class MirrorCommand {
         if (revision <= 0) {
             PagedRange pages = new PagedRange(source, KeyRange.prefix(prefix), false);
             revision = pages.revision();
-            pages.forEach(
-                    new Progress(console, "copy"),
-                    each -> batch.add(List.of(new MirrorBatch.Change(renamed(each.key()), each.value()))));
+            pages.forEach(new Progress(console, "copy"), each -> batch.add(List.of(put(each))));
+        } else if (withLeases) {
+            copyLeased(revision, console);
         }
         Watcher events = new Watcher(
                 source.services(),
                 WatchCreateRequest.of(KeyRange.prefix(prefix)).from(revision + 1));
         while (true) {
+            if (leases.takeLoss()) {
+                console.err()
+                        .println(
+                                "warning: a lease in the destination cluster was revoked, or not renewed within its TTL, so the keys with a lease are copied again")
+                        .flush();
+                copyLeased(revision, console);
+            }
             WatchResponse response = events.poll();
             if (response == null) {
                 batch.flush();
-                response = events.next();
+                response = nextOrNull(events);
+            }
+            if (response == null) {
+                continue;
             }
             if (response.canceled()) {
                 batch.flush();
@@ -142,18 +164,49 @@ final class MirrorCommand {
                         : new ExitException(ExitException.FAILED, "watch was canceled: " + response.cancelReason());
             }
             apply(response.events());
+            if (!response.events().isEmpty()) {
+                revision = response.events().getLast().kv().modRevision();
+            }
         }
+    }
+
+    private static @Nullable WatchResponse nextOrNull(Watcher events) {
+        try {
+            return events.next(LOSS_CHECK_NANOS);
+        } catch (EtcdException e) {
+            if (e.is(EtcdError.CONTEXT_DEADLINE_EXCEEDED)) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Copies the leased keys that have not changed after a revision; the watch brings the later changes in their order.
+     * Reads the current keys, because that revision may be compacted.
+     */
+    private void copyLeased(long revision, Console console) {
+        new PagedRange(source, KeyRange.prefix(prefix), false).forEach(new Progress(console, "copy"), each -> {
+            if (each.lease() != 0 && each.modRevision() <= revision) {
+                batch.add(List.of(put(each)));
+            }
+        });
+    }
+
+    private MirrorBatch.Change put(KeyValue key) {
+        return new MirrorBatch.Change(renamed(key.key()), key.value(), withLeases ? key.lease() : 0);
     }
 
     /** A response has whole revisions. One can delete a key and then store it, but a transaction names it once. */
     private void apply(List<Event> events) {
         Map<Long, Map<Bytes, MirrorBatch.Change>> revisions = new LinkedHashMap<>();
         for (Event event : events) {
-            Bytes key = renamed(event.kv().key());
-            Bytes value = event.type() == EventType.DELETE ? null : event.kv().value();
+            MirrorBatch.Change change = event.type() == EventType.DELETE
+                    ? new MirrorBatch.Change(renamed(event.kv().key()), null, 0)
+                    : put(event.kv());
             revisions
                     .computeIfAbsent(event.kv().modRevision(), _ -> new LinkedHashMap<>())
-                    .put(key, new MirrorBatch.Change(key, value));
+                    .put(change.key(), change);
         }
         revisions.values().forEach(changes -> batch.add(List.copyOf(changes.values())));
     }

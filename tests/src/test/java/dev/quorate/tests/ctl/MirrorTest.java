@@ -6,26 +6,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.KeyValue;
+import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.server.embed.EmbeddedMember;
+import dev.quorate.tests.harness.Ports;
+import dev.quorate.tests.harness.Program;
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
-/** {@code make-mirror} into a target whose limits it is not told. */
+/** {@code make-mirror} into a target whose limits it is not told, and with leased keys. */
 @Timeout(180)
 @Tag("slow")
 class MirrorTest {
@@ -153,6 +163,156 @@ class MirrorTest {
             }
         }
         assertThat(revision(target)).as("joined revisions").isLessThan(revision(source));
+    }
+
+    private static long grant(EmbeddedMember member, long seconds) {
+        return member.leases().grant(new LeaseGrantRequest(seconds, 0)).join().id();
+    }
+
+    /** Returns the granted TTL of each key; 0 for none. */
+    private static Map<Bytes, Long> ttls(EmbeddedMember member) {
+        Map<Bytes, Long> ttls = new TreeMap<>();
+        for (KeyValue each : member.kv().range(all(0)).join().kvs()) {
+            ttls.put(
+                    each.key(),
+                    each.lease() == 0
+                            ? 0
+                            : member.leases()
+                                    .timeToLive(each.lease(), false)
+                                    .join()
+                                    .grantedTtlSeconds());
+        }
+        return ttls;
+    }
+
+    private void awaitEqualWithLeases() {
+        Conditions.await("equal keys, with TTLs that are not longer", () -> {
+            Map<Bytes, Long> copied = ttls(target);
+            return state(target, 0).equals(state(source, 0))
+                    && ttls(source).entrySet().stream().allMatch(each -> {
+                        long ttl = copied.getOrDefault(each.getKey(), -1L);
+                        return ttl <= each.getValue() && ttl >= each.getValue() * 7 / 8;
+                    });
+        });
+    }
+
+    private void expireLeasesOfTarget() {
+        target.leases()
+                .leases()
+                .join()
+                .ids()
+                .forEach(id -> target.leases().revoke(id).join());
+    }
+
+    /** Each run begins where the last one has stopped. The first one is etcdctl's, which makes the keys permanent. */
+    @Test
+    @SuppressWarnings("try")
+    void leasedKeysLiveAsLongAsTheMirror() {
+        Random seeded = TestSeed.random();
+        List<Long> leases = new ArrayList<>();
+        Runnable writes = () -> {
+            for (int i = 0; i < 60; i++) {
+                if (leases.isEmpty() || seeded.nextInt(3) == 0) {
+                    leases.add(grant(source, 1000L << seeded.nextInt(3)));
+                } else if (seeded.nextInt(8) == 0) {
+                    source.leases()
+                            .revoke(leases.remove(seeded.nextInt(leases.size())))
+                            .join();
+                    continue;
+                }
+                long lease = seeded.nextInt(4) == 0 ? 0 : leases.get(seeded.nextInt(leases.size()));
+                commit(List.of(put(seeded.nextInt(40), 8).withLease(lease)));
+            }
+        };
+        writes.run();
+        String line = "etcdctl make-mirror " + target.clientUrls().getFirst();
+        try (RunningCommand compat =
+                new RunningCommand(source.clientUrls().getFirst(), line, InputStream.nullInputStream())) {
+            awaitEqual();
+            assertThat(ttls(target).values()).containsOnly(0L);
+        }
+        for (int run = 0; run < 3; run++) {
+            String flags = run == 1 ? "" : "--rev " + (revision(source) + 1) + " ";
+            if (run != 1) {
+                writes.run();
+            }
+            try (RunningCommand mirror = mirror(flags)) {
+                awaitEqualWithLeases();
+                writes.run();
+                awaitEqualWithLeases();
+                expireLeasesOfTarget();
+                writes.run();
+                awaitEqualWithLeases();
+            }
+            expireLeasesOfTarget();
+            ttls(source)
+                    .forEach((key, ttl) ->
+                            assertThat(state(target, 0).containsKey(key)).isEqualTo(ttl == 0));
+        }
+    }
+
+    /** The source is quiet and compacted, both sides have users with few permissions, and the TTL really passes. */
+    @Test
+    @SuppressWarnings("try")
+    void copiesThousandsOfLeasesAgainAfterAnOutageOfTheTarget(@TempDir Path data) throws IOException {
+        String url = "http://127.0.0.1:" + Ports.next();
+        Supplier<EmbeddedMember> start =
+                () -> EmbeddedMember.on(data).storage("bbolt").listen(url).start();
+        IntStream.range(0, 2000)
+                .mapToObj(key -> source.leases()
+                        .grant(new LeaseGrantRequest(1000, 0))
+                        .thenCompose(lease -> source.kv()
+                                .put(PutRequest.of(Bytes.utf8("k" + key), Bytes.EMPTY)
+                                        .withLease(lease.id()))))
+                .toList()
+                .forEach(CompletableFuture::join);
+        EmbeddedMember away = start.get();
+        String from = source.clientUrls().getFirst();
+        protect(from, "read");
+        protect(url, "write");
+        String brief = run(from, "--user u:p lease grant 3").split(" ")[1];
+        try (RunningCommand holder = new RunningCommand(
+                        from, "--user root:p lease keep-alive " + brief, InputStream.nullInputStream());
+                RunningCommand mirror = new RunningCommand(
+                        from,
+                        "--user u:p make-mirror --prefix k --dest-user u:p " + url,
+                        InputStream.nullInputStream())) {
+            holder.awaitOutput("keepalived");
+            run(from, "--user root:p put kbrief v --lease " + brief);
+            String count = "--user root:p get --prefix k --count-only -w fields";
+            Conditions.await("all keys", () -> run(url, count).contains(": 2001"));
+            away.close();
+            run(from, "--user root:p put other v");
+            run(from, "--user root:p put other v");
+            run(from, "--user root:p compact 2004");
+            Conditions.await("the warning", () -> mirror.errors().contains("copied again"));
+            away = start.get();
+            String get = "--user root:p get kbrief -w fields";
+            Conditions.await("the second copy", () -> run(url, get).matches("(?s).*Version\" : [2-9].*"));
+            mirror.close();
+            Conditions.await("the expiry", () -> run(url, count).contains(": 2000"));
+        } finally {
+            away.close();
+        }
+    }
+
+    private static String run(String url, String line) {
+        Program result = new RunningCommand(url, line, InputStream.nullInputStream()).result();
+        assertThat(result.exitCode()).as("%s: %s", line, result).isZero();
+        return result.out();
+    }
+
+    private static void protect(String url, String permission) {
+        List.of(
+                        "user add root:p",
+                        "role add root",
+                        "user grant-role root root",
+                        "user add u:p",
+                        "role add r",
+                        "role grant-permission r --prefix " + permission + " k",
+                        "user grant-role u r",
+                        "auth enable")
+                .forEach(line -> run(url, line));
     }
 
     @Test
