@@ -8,12 +8,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import javax.sql.CommonDataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.DisposableBean;
@@ -34,7 +35,6 @@ import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
-import org.springframework.cloud.context.scope.GenericScope;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.cloud.logging.LoggingRebinder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -42,9 +42,9 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Gives a configuration change to all beans or to none. It tries the change on new instances, then applies it to the
- * beans with an undo, and only then publishes it. Is loaded only with Spring Cloud, whose own refresher would load all
- * files and other imports again. Not thread-safe.
+ * Gives a configuration change to all beans whose values it changes, or to none. It tries the change on new instances,
+ * then applies it to the beans with an undo, and only then publishes it. Is loaded only with Spring Cloud, whose own
+ * refresher would load all files and other imports again. Not thread-safe.
  *
  * <p>A retry first tests the new values on a temporary instance of the bean that has failed. If that instance accepts
  * them, but the real bean fails again, there are no more retries until the key is written again.
@@ -56,6 +56,7 @@ final class ConfigBeans {
     private final ConfigurableApplicationContext context;
     private final ConfigurableListableBeanFactory factory;
     private final ConfigEnvironment sources;
+    private final ConfigBinding binding;
     private final Set<String> suspects = new HashSet<>(); // the beans that have failed after the trials had passed
 
     private record Trial(String bean, Runnable step) {}
@@ -64,29 +65,29 @@ final class ConfigBeans {
         this.context = context;
         this.factory = context.getBeanFactory();
         this.sources = sources;
+        this.binding = new ConfigBinding(factory);
     }
 
     /** Changes the environment and the beans, or restores them and throws {@link ConfigRejection}. */
     void change(ConfigEnvironment.State next, ConfigDeletions deletions, boolean retry) {
         ConfigEnvironment.State former = sources.current;
-        List<Trial> trials = trials(retry);
+        Map<String, ConfigInputs> concerned = concerned(next.difference(former));
+        Set<String> copied = new HashSet<>(suspects); // a copy may take the place of its bean in a registry
+        copied.removeIf(name -> binding.singleton(name) != null && !concerned.containsKey(name));
+        List<Trial> trials = trials(concerned.keySet(), copied, retry);
         List<String> scoped = Arrays.stream(factory.getBeanDefinitionNames())
                 .filter(name -> SCOPE.equals(factory.getBeanDefinition(name).getScope()))
                 .filter(name -> !factory.getBeanDefinition(name).isLazyInit() && passes(() -> factory.getBean(name)))
                 .toList();
         List<Runnable> undo = new ArrayList<>();
-        Set<String> copied = Set.copyOf(suspects);
-        Set<ConfigurationPropertyName> changed = next.difference(former);
         try {
             show(next, undo);
             for (Trial trial : trials) {
                 undo.add(() -> passes(trial.step)); // it may have set static fields
                 attempt(trial);
             }
-            for (var rebinder : context.getBeanProvider(ConfigurationPropertiesRebinder.class)) {
-                rebinder.getBeanNames()
-                        .forEach(name -> live(name, retry, () -> rebind(rebinder, name, changed, deletions, undo)));
-            }
+            concerned.forEach((name, inputs) ->
+                    live(name, retry, () -> rebind(name, inputs, copied.contains(name), deletions, undo)));
             if (!scoped.isEmpty()) {
                 context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::destroy);
                 undo.add(this::refreshScope); // with its event, on which Eureka, for one, registers again
@@ -94,10 +95,7 @@ final class ConfigBeans {
             }
         } catch (RuntimeException e) {
             show(former, new ArrayList<>());
-            for (var rebinder : context.getBeanProvider(ConfigurationPropertiesRebinder.class)) {
-                copied.forEach(
-                        name -> undo.add(() -> rebinder.rebind(name))); // a copy may have taken its place in a registry
-            }
+            copied.forEach(name -> undo.add(() -> reinitialize(name, () -> {})));
             undo.forEach(step -> guarded(
                     "A bean fails with the former configuration too. If it cannot be initialized"
                             + " twice, add it to spring.cloud.refresh.never-refreshable",
@@ -111,9 +109,9 @@ final class ConfigBeans {
         suspects.clear();
     }
 
-    /** Publishes Spring Cloud's events. They refresh the beans once more, with values that all have accepted. */
+    /** Publishes Spring Cloud's events. Its rebinder ignores an event whose source is not the context. */
     void publish(Set<String> names) {
-        var event = new EnvironmentChangeEvent(context, names);
+        var event = new EnvironmentChangeEvent(context.getEnvironment(), names);
         // A listener that throws must not keep the event from the loggers.
         guarded(
                 LISTENER,
@@ -122,7 +120,7 @@ final class ConfigBeans {
         refreshScope();
     }
 
-    /** Lets libraries wrap new sources. That event rebinds no bean, as it is not the context's, but sets log levels. */
+    /** Lets libraries wrap new sources. That event sets log levels too. */
     private void show(ConfigEnvironment.State state, List<Runnable> undo) {
         if (sources.show(state, context.getEnvironment())) {
             for (LoggingSystem logging : context.getBeanProvider(LoggingSystem.class)) {
@@ -138,32 +136,82 @@ final class ConfigBeans {
         }
     }
 
+    /** Returns the present values of each properties bean that depends on one of these properties. */
+    private Map<String, ConfigInputs> concerned(Set<ConfigurationPropertyName> written) {
+        Map<String, ConfigInputs> concerned = new LinkedHashMap<>();
+        for (var rebinder : context.getBeanProvider(ConfigurationPropertiesRebinder.class)) {
+            Set<String> never = rebinder.getNeverRefreshable();
+            for (String name : context.getBeanNamesForAnnotation(ConfigurationProperties.class)) {
+                Class<?> type = type(name);
+                if (never.contains(name)
+                        || never.contains(type.getName())
+                        || CommonDataSource.class.isAssignableFrom(type)
+                        || isConstructorBound(name)) {
+                    continue;
+                }
+                ConfigInputs inputs = inputs(name);
+                if (inputs.dependsOn(written)) {
+                    concerned.put(name, inputs);
+                }
+            }
+        }
+        return concerned;
+    }
+
+    private boolean isConstructorBound(String name) {
+        return factory.containsBeanDefinition(name)
+                && factory.getBeanDefinition(name).getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT;
+    }
+
+    private Class<?> type(String name) {
+        Object bean = binding.singleton(name);
+        return ClassUtils.getUserClass(
+                bean != null ? bean.getClass() : Objects.requireNonNullElse(context.getType(name), Object.class));
+    }
+
+    private String prefix(String name) {
+        Object bean = binding.singleton(name);
+        var bound = bean == null ? null : ConfigurationPropertiesBean.get(context, bean, name);
+        return Objects.requireNonNull(
+                        bound != null
+                                ? bound.getAnnotation()
+                                : factory.findAnnotationOnBean(name, ConfigurationProperties.class))
+                .prefix();
+    }
+
+    private ConfigInputs inputs(String name) {
+        List<String> injected = ConfigDeletions.expressions(ConfigDeletions.members(type(name)));
+        return new ConfigInputs(context.getEnvironment(), prefix(name), binding.singleton(name), injected);
+    }
+
     /**
      * Returns the trials that pass now. One that fails before the change says nothing about the change. A new instance
      * is only bound: its initialization would lack the injected values, and could act outside the instance.
      */
-    private List<Trial> trials(boolean retry) {
+    private List<Trial> trials(Set<String> concerned, Set<String> copied, boolean retry) {
         List<Trial> trials = new ArrayList<>();
         Map<String, Object> instances = new HashMap<>();
         var levels = Bindable.mapOf(String.class, LogLevel.class);
         trials.add(
                 new Trial("logging", () -> Binder.get(context.getEnvironment()).bind("logging.level", levels)));
-        for (var rebinder : context.getBeanProvider(ConfigurationPropertiesRebinder.class)) {
-            for (String name : context.getBeanNamesForAnnotation(ConfigurationProperties.class)) {
-                Class<?> type =
-                        ClassUtils.getUserClass(Objects.requireNonNullElse(context.getType(name), Object.class));
-                if (isExempt(name, type, rebinder) || AutoCloseable.class.isAssignableFrom(type)) {
-                    continue; // a new instance may open a resource
-                }
-                trials.add(new Trial(name, () -> instances.put(name, bound(BeanUtils.instantiateClass(type), name))));
+        for (String name : concerned) {
+            if (!AutoCloseable.class.isAssignableFrom(type(name))) { // or a new instance may open a resource
+                trials.add(new Trial(name, () -> instances.put(name, bound(trialInstance(name), name))));
             }
         }
         trials.removeIf(trial -> !passes(trial.step));
-        suspects.stream() // a retry must not reach the beans while one of these still fails
+        copied.stream() // a retry must not reach the beans while one of these still fails
                 .map(name -> new Trial(name, () -> createCopy(name, instances)))
                 .filter(trial -> retry || passes(trial.step))
                 .forEach(trials::add);
         return trials;
+    }
+
+    /** A factory method may set values on which the validation depends. */
+    private Object trialInstance(String name) {
+        return factory.getMergedBeanDefinition(name).getFactoryMethodName() == null
+                ? BeanUtils.instantiateClass(type(name))
+                : Objects.requireNonNull(unbound(name));
     }
 
     private Object bound(Object instance, String name) {
@@ -192,91 +240,94 @@ final class ConfigBeans {
                 copies.registerSingleton(other, instance);
             }
         });
-        var scope = new GenericScope();
-        copies.registerScope(SCOPE, scope);
         create(name, copies);
-        scope.destroy();
         copies.destroySingletons();
     }
 
     private Object create(String name, DefaultListableBeanFactory scratch) {
         var definition = ((AbstractBeanDefinition) factory.getMergedBeanDefinition(name)).cloneBeanDefinition();
+        definition.setScope(AbstractBeanDefinition.SCOPE_SINGLETON);
         scratch.registerBeanDefinition(name, definition);
         return scratch.getBean(name);
     }
 
-    /** Returns a new instance of a bean that is bound but not initialized, or null if none can be created safely. */
-    private @Nullable Object template(String name, Object bean) {
-        var constructors = bean.getClass().getDeclaredConstructors();
-        Object instance;
-        try {
-            if (constructors.length == 1 && constructors[0].getParameterCount() == 0) {
-                instance = BeanUtils.instantiateClass(bean.getClass()); // as Spring Cloud does in each rebinding
-                factory.autowireBean(instance);
-            } else if (bean instanceof AutoCloseable || bean instanceof DisposableBean || hasDestroyMethod(bean)) {
-                return null; // a new instance may open a resource
-            } else {
-                instance = create(name, scratchFactory(new DefaultListableBeanFactory(factory) {
-                    @Override
-                    protected Object initializeBean(String own, Object copy, @Nullable RootBeanDefinition definition) {
-                        return copy;
-                    }
-                }));
-            }
-            return isSame(instance, bean) ? null : bound(instance, name);
-        } catch (BeansException _) { // a new instance may lack a collaborator that the bean has
-            return null;
+    /**
+     * Returns a new instance of a bean that is neither bound nor initialized, or null if none can be created safely.
+     */
+    private @Nullable Object unbound(String name) {
+        Class<?> type = type(name);
+        var constructors = type.getDeclaredConstructors();
+        if ((constructors.length != 1 || constructors[0].getParameterCount() != 0) && hasDestroyMethod(type)) {
+            return null; // its constructor may open a resource
         }
+        Object instance = create(name, scratchFactory(new DefaultListableBeanFactory(factory) {
+            @Override
+            protected Object initializeBean(String own, Object copy, @Nullable RootBeanDefinition definition) {
+                return copy;
+            }
+        }));
+        return isSame(instance, binding.singleton(name)) ? null : instance; // a factory method may keep its object
+    }
+
+    /** Gives properties the values that a new instance would have. Returns whether that was possible for all. */
+    private boolean reset(String name, Object bean, List<ConfigurationPropertyName> properties) {
+        Object template;
+        try {
+            Object instance = properties.isEmpty() ? null : unbound(name);
+            template = instance == null ? null : bound(instance, name);
+        } catch (BeansException _) { // a new instance may lack a collaborator that the bean has
+            return false;
+        }
+        return ConfigDeletions.reset(properties, prefix(name), bean, template);
     }
 
     /** For a {@code @Bean} method, Spring infers that one of these names is the destroy method. */
-    private static boolean hasDestroyMethod(Object bean) {
-        return ClassUtils.hasMethod(bean.getClass(), "close") || ClassUtils.hasMethod(bean.getClass(), "shutdown");
+    private static boolean hasDestroyMethod(Class<?> type) {
+        return DisposableBean.class.isAssignableFrom(type)
+                || ClassUtils.hasMethod(type, "close")
+                || ClassUtils.hasMethod(type, "shutdown");
     }
 
-    /** A factory method may always return the same object. */
     @SuppressWarnings("ReferenceEquality") // equal instances are fine
-    private static boolean isSame(Object instance, Object bean) {
+    static boolean isSame(Object instance, @Nullable Object bean) {
         return instance == bean;
     }
 
     private void rebind(
-            ConfigurationPropertiesRebinder rebinder,
-            String name,
-            Set<ConfigurationPropertyName> changed,
-            ConfigDeletions deletions,
-            List<Runnable> undo) {
-        if (!factory.containsBean(name) || !factory.isSingleton(name)) {
+            String name, ConfigInputs former, boolean copied, ConfigDeletions deletions, List<Runnable> undo) {
+        Object bean = binding.singleton(name);
+        if (bean == null) {
             return;
         }
-        Object bean = factory.getBean(name);
-        Object target = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(bean), bean);
-        var properties = ConfigurationPropertiesBean.get(context, target, name);
-        if (isExempt(name, target.getClass(), rebinder)) {
+        ConfigInputs next = inputs(name);
+        Set<ConfigurationPropertyName> changed = next.difference(former);
+        if (changed.isEmpty() && next.injectsAs(former) && !copied) {
+            deletions.reached(name);
             return;
         }
         ConfigSnapshot snapshot = new ConfigSnapshot(changed);
-        if (properties != null) {
-            String prefix = properties.getAnnotation().prefix();
-            var _ = passes(
-                    () -> Binder.get(context.getEnvironment()).bind(prefix, Bindable.ofInstance(target), snapshot));
-        }
-        int position = undo.size();
-        undo.add(() -> {
+        var _ = passes(
+                () -> Binder.get(context.getEnvironment()).bind(prefix(name), Bindable.ofInstance(bean), snapshot));
+        undo.add(() -> reinitialize(name, () -> {
+            var _ = reset(name, bean, changed.stream().filter(former::lacks).toList()); // a setter may write elsewhere
             snapshot.restore();
-            rebinder.rebind(name);
+        }));
+        reinitialize(name, () -> {
+            if (reset(name, bean, changed.stream().filter(next::lacks).toList())) {
+                deletions.reached(name);
+            }
         });
-        if (properties != null && properties.asBindTarget().getBindMethod() != BindMethod.VALUE_OBJECT) {
-            String prefix = properties.getAnnotation().prefix();
-            deletions.reset(name, prefix, target, deletions.concern(prefix) ? template(name, target) : null);
-        }
-        rebinder.rebind(name);
-        undo.add(position, () -> factory.destroyBean(target)); // while its fields hold what the new values opened
     }
 
-    private static boolean isExempt(String name, Class<?> type, ConfigurationPropertiesRebinder rebinder) {
-        Set<String> never = rebinder.getNeverRefreshable();
-        return never.contains(name) || never.contains(type.getName());
+    /** Destroys a singleton while its fields hold what it has opened, resets values, and binds and initializes it. */
+    private void reinitialize(String name, Runnable reset) {
+        Object bean = binding.singleton(name);
+        if (bean != null) {
+            factory.destroyBean(bean);
+            reset.run();
+            factory.autowireBean(bean);
+            binding.initialize(bean, name);
+        }
     }
 
     private void refreshScope() {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,17 +28,18 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.boot.context.properties.bind.Name;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The properties that one change deletes. Binding only ever adds values, and Spring Cloud resets neither a property
- * without a getter nor a bean that has a constructor with parameters. This class resets those, and finds the beans that
- * a deletion cannot reach. Not thread-safe.
+ * The properties that one change deletes. Binding only ever adds values, so this class resets those properties, and
+ * finds the beans that a deletion cannot reach. Not thread-safe.
  */
 final class ConfigDeletions {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:${}]+)");
@@ -53,8 +55,13 @@ final class ConfigDeletions {
     }
 
     private Optional<Object> value(String name) {
-        for (var source : ConfigurationPropertySources.get(context.getEnvironment())) {
-            var property = source.getConfigurationProperty(parse(name));
+        return value(context.getEnvironment(), parse(name));
+    }
+
+    /** Returns the value of a property, with its placeholders unresolved. */
+    static Optional<Object> value(Environment environment, ConfigurationPropertyName name) {
+        for (var source : ConfigurationPropertySources.get(environment)) {
+            var property = source.getConfigurationProperty(name);
             if (property != null) {
                 return Optional.of(property.getValue());
             }
@@ -71,27 +78,34 @@ final class ConfigDeletions {
         return ConfigurationPropertyName.adapt(name, '.');
     }
 
-    /** Returns whether a deleted property has this prefix. */
-    boolean concern(String prefix) {
-        return names().map(ConfigDeletions::parse).anyMatch(parse(prefix)::isAncestorOf);
+    /** Records that a bean keeps no deleted value. */
+    void reached(String bean) {
+        rebound.add(bean);
     }
 
-    /** Called for each bean that is rebound. The template is a new, bound instance, if the bean needs and has one. */
-    void reset(String bean, String prefix, Object live, @Nullable Object template) {
-        var root = parse(prefix);
+    /** Gives some properties the values of a new, bound instance. Returns whether that was possible for all. */
+    static boolean reset(List<ConfigurationPropertyName> names, String prefix, Object live, @Nullable Object template) {
         boolean complete = true;
-        for (var name :
-                names().map(ConfigDeletions::parse).filter(root::isAncestorOf).toList()) {
-            complete &= template != null && copy(template, live, name.subName(root.getNumberOfElements()));
+        for (var name : names) {
+            complete &= template != null
+                    && copy(template, live, name.subName(parse(prefix).getNumberOfElements()));
         }
-        if (complete) {
-            rebound.add(bean);
-        }
+        return complete;
+    }
+
+    static boolean hasSetter(Class<?> owner, ConfigurationPropertyName name) {
+        return Property.of(owner, name.subName(name.getNumberOfElements() - 1)).setter != null;
     }
 
     /** Returns whether the live object now has the template's value at the path, or has no such property. */
     private static boolean copy(Object template, Object live, ConfigurationPropertyName path) {
-        if (live instanceof Map<?, ?> || live instanceof Collection<?>) {
+        if (live instanceof Map<?, ?> map && map.keySet().stream().anyMatch(key -> isKeyOf(key, path))) {
+            Map<Object, Object> entries = new LinkedHashMap<>((Map<?, ?>) template);
+            map.entrySet().stream() // code may have added these
+                    .filter(entry -> !isKeyOf(entry.getKey(), path))
+                    .forEach(entry -> entries.put(entry.getKey(), entry.getValue()));
+            return passes(() -> ConfigSnapshot.copyContents(entries, live));
+        } else if (live instanceof Map<?, ?> || live instanceof Collection<?>) {
             return passes(() -> ConfigSnapshot.copyContents(template, live));
         } else if (path.isEmpty() || live.getClass().isArray()) {
             return false;
@@ -102,7 +116,14 @@ final class ConfigDeletions {
         }
         try {
             Object wanted = property.get(template);
-            if (property.setter != null && !Objects.deepEquals(property.get(live), wanted)) {
+            Object nested = property.get(live);
+            if (nested != null
+                    && wanted != null
+                    && !(nested instanceof Collection<?>)
+                    && ConfigBeans.isSame(nested, property.get(live)) // and not a defensive copy
+                    && copy(wanted, nested, path.subName(1))) {
+                return true; // a setter would replace its other values too
+            } else if (property.setter != null && !Objects.deepEquals(nested, wanted)) {
                 Method setter = property.setter; // it may reject the default, or only add to a map
                 var _ = passes(() -> ReflectionUtils.invokeMethod(setter, live, new @Nullable Object[] {wanted}));
             }
@@ -120,25 +141,42 @@ final class ConfigDeletions {
         }
     }
 
+    /** Returns whether a path begins with a map's key, which may have dots or be converted. */
+    private static boolean isKeyOf(Object key, ConfigurationPropertyName path) {
+        var name = parse(String.valueOf(key));
+        return name.equals(path)
+                || name.isAncestorOf(path)
+                || (!path.isEmpty()
+                        && path.getElement(0, ConfigurationPropertyName.Form.ORIGINAL)
+                                .equals(String.valueOf(key)));
+    }
+
     /** The accessible members of a class that belong to one property. */
     private record Property(
             @Nullable Method getter,
             @Nullable Method setter,
             @Nullable Field field) {
         static Property of(Class<?> type, ConfigurationPropertyName path) {
-            String name = path.getElement(0, ConfigurationPropertyName.Form.UNIFORM);
+            String written = path.getElement(0, ConfigurationPropertyName.Form.UNIFORM);
             List<Field> fields = new ArrayList<>();
             ReflectionUtils.doWithFields(
                     type,
                     fields::add,
                     field -> !Modifier.isStatic(field.getModifiers())
-                            && is(field.getName(), name)
+                            && is(boundName(field), written)
                             && field.trySetAccessible());
+            String name =
+                    fields.isEmpty() ? written : fields.getFirst().getName().replace("_", "");
             Method getter = method(type, "get" + name, 0);
             return new Property(
                     getter == null ? method(type, "is" + name, 0) : getter,
                     method(type, "set" + name, 1),
                     fields.isEmpty() ? null : fields.getFirst());
+        }
+
+        private static String boundName(Field field) {
+            Name alias = field.getAnnotation(Name.class);
+            return alias == null ? field.getName() : alias.value();
         }
 
         private static @Nullable Method method(Class<?> type, String name, int parameters) {
@@ -150,7 +188,7 @@ final class ConfigDeletions {
         }
 
         private static boolean is(String member, String name) {
-            return member.replace("_", "").equalsIgnoreCase(name);
+            return member.replaceAll("[_-]", "").equalsIgnoreCase(name);
         }
 
         @Nullable
@@ -200,20 +238,33 @@ final class ConfigDeletions {
             Optional.ofNullable(definition.getResolvedFactoryMethod()).ifPresent(places::add);
         }
         if (!rebound.contains(bean)) {
-            ReflectionUtils.doWithFields(type, places::add);
-            ReflectionUtils.doWithMethods(
-                    type,
-                    places::add,
-                    method -> AnnotatedElementUtils.hasAnnotation(method, Value.class)
-                            || AnnotatedElementUtils.hasAnnotation(method, Autowired.class));
+            places.addAll(members(type));
         }
+        return expressions(places).stream()
+                .flatMap(expression -> PLACEHOLDER.matcher(expression).results())
+                .map(match -> parse(match.group(1)))
+                .toList();
+    }
+
+    /** Returns the fields and methods through which an existing bean may get values. */
+    static List<AnnotatedElement> members(Class<?> type) {
+        List<AnnotatedElement> places = new ArrayList<>();
+        ReflectionUtils.doWithFields(type, places::add);
+        ReflectionUtils.doWithMethods(
+                type,
+                places::add,
+                method -> AnnotatedElementUtils.hasAnnotation(method, Value.class)
+                        || AnnotatedElementUtils.hasAnnotation(method, Autowired.class));
+        return places;
+    }
+
+    static List<String> expressions(List<AnnotatedElement> places) {
         return places.stream()
                 .flatMap(place -> place instanceof Executable callable
                         ? Stream.concat(Stream.of(place), Stream.of(callable.getParameters()))
                         : Stream.of(place))
                 .flatMap(place -> Stream.ofNullable(AnnotatedElementUtils.getMergedAnnotation(place, Value.class)))
-                .flatMap(value -> PLACEHOLDER.matcher(value.value()).results())
-                .map(match -> parse(match.group(1)))
+                .map(Value::value)
                 .toList();
     }
 }

@@ -42,7 +42,7 @@ final class ConfigEnvironment {
 
     /** Stored properties with the results of the post-processors. Showing them again runs no post-processor. */
     record State(ConfigSources sources, List<PropertySource<?>> processed, Map<String, Map<String, Object>> results) {
-        /** Returns the stored and derived properties that are new or have another value. */
+        /** Returns the stored and derived properties that were added, changed or deleted. */
         Set<ConfigurationPropertyName> difference(State former) {
             Set<ConfigurationPropertyName> names = new HashSet<>();
             results.forEach((source, values) -> values.forEach((name, value) -> {
@@ -51,6 +51,7 @@ final class ConfigEnvironment {
                     names.add(ConfigurationPropertyName.adapt(name, '.'));
                 }
             }));
+            deleted(former).forEach(name -> names.add(ConfigurationPropertyName.adapt(name, '.')));
             return names;
         }
 

@@ -5,6 +5,7 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,21 +54,35 @@ final class ConfigSnapshot implements BindHandler {
         return null;
     }
 
-    /** Makes a map or a collection hold the contents of another. Leaves an equal one alone, which may be immutable. */
+    /**
+     * Makes a map or a collection hold the contents of another. Leaves an equal one alone, which may be immutable. Adds
+     * before it removes, so that a reader never finds it empty in between.
+     */
     @SuppressWarnings("unchecked") // both belong to the same property
     static void copyContents(Object from, Object to) {
         if (to instanceof Map<?, ?> map) {
             var entries = (Map<Object, Object>) from;
             if (!entries.equals(map)) {
-                map.keySet().retainAll(entries.keySet());
                 ((Map<Object, Object>) map).putAll(entries);
+                map.keySet().retainAll(entries.keySet());
             }
         } else {
             var collection = (Collection<Object>) to;
             List<Object> elements = new ArrayList<>((Collection<?>) from);
             if (!elements.equals(new ArrayList<>(collection))) {
-                collection.clear();
+                int former = collection.size();
                 collection.addAll(elements);
+                if (collection instanceof List<?> list) {
+                    list.subList(0, former).clear();
+                } else if (collection instanceof Set<?>) {
+                    collection.retainAll(elements);
+                    if (collection instanceof LinkedHashSet<Object> set) {
+                        elements.forEach(set::addLast);
+                    }
+                } else { // a queue, in which old and new elements may be equal
+                    collection.clear();
+                    collection.addAll(elements);
+                }
             }
         }
     }

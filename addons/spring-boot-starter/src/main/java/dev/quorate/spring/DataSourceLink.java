@@ -73,6 +73,11 @@ final class DataSourceLink implements DatabaseLink {
     }
 
     @Override
+    public @Nullable DataSource followed() {
+        return bean;
+    }
+
+    @Override
     public String url() {
         DataSource source = bean;
         JdbcSettings pool = checked(source == null ? settingsForImport() : Pools.read(source));

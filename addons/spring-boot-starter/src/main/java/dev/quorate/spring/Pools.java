@@ -78,6 +78,15 @@ final class Pools {
         return settings;
     }
 
+    /** Returns the pool behind the proxies of a data source. */
+    static Object innermost(Object source) {
+        return get(source, "TargetDataSource")
+                .or(() -> traced(source))
+                .map(Pools::innermost)
+                .or(() -> unwrap(source, KNOWN))
+                .orElse(source);
+    }
+
     static String driverDefault(String name) {
         Class<?> properties = ClassUtils.resolveClassName("org.postgresql.PGProperty", Pools.class.getClassLoader());
         Object known =

@@ -20,6 +20,11 @@ import org.springframework.context.ApplicationEvent;
  * declared in Spring Cloud's legacy {@code bootstrap.properties}, no bean is rebound. With that file, {@code cipher}
  * values are decrypted only at startup.
  *
+ * <p>A bean whose values change is destroyed, bound and initialized in place, one property after the other. A
+ * collection with a setter is replaced in one step. One without a setter gets its new elements before it loses the
+ * former ones, so it must be thread-safe. Use the refresh scope for a bean whose properties must change together. The
+ * source of Spring Cloud's {@code EnvironmentChangeEvent} is the environment.
+ *
  * <p><b>Deletions.</b> A deleted property returns to its default in each refreshed bean. If a bean that uses it is not
  * refreshed, a warning names both. A logger returns to the level that the property has replaced. If the level was
  * already stored at startup, the logger inherits its parent's level instead, and the root logger gets {@code INFO}.

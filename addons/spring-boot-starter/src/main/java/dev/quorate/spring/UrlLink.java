@@ -93,6 +93,12 @@ final class UrlLink implements DatabaseLink {
     }
 
     @Override
+    public @Nullable DataSource followed() {
+        DataSource source = bean;
+        return source != null && Pools.read(source).hasDatabaseOf(initial) ? source : null;
+    }
+
+    @Override
     public String url() {
         DataSource source = bean;
         JdbcSettings pool = source == null ? null : Pools.read(source);

@@ -378,7 +378,7 @@ class ConfigComparisonTest {
             context.getBean(Quorate.class).put("shop/scoped.size", "many");
             Conditions.await(() -> !events.isEmpty() || rejections(output).count() == 1);
             assertThat(events).isEmpty();
-            assertThat(Resource.OPENED).hasValue(opened); // only Spring Cloud's rebinding creates another
+            assertThat(Resource.OPENED).hasValue(opened);
             context.getBean(Quorate.class)
                     .txn()
                     .then(Txn.put("shop/injected.value", "new"), Txn.put("shop/scoped.size", "2"))
