@@ -49,6 +49,7 @@ import dev.quorate.server.feature.backup.ProgressLog;
 import dev.quorate.server.feature.backup.RestoreContext;
 import dev.quorate.server.feature.backup.state.BackupOwner;
 import dev.quorate.server.feature.backup.state.TimelineSelection;
+import dev.quorate.server.feature.backup.store.BackupFolder;
 import dev.quorate.server.raft.MemberAssembly;
 import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.raft.start.SimulatedStartup;
@@ -129,7 +130,8 @@ final class InstanceProcess extends SimulatedProcess {
                 pod.restores
                         ? new InitialSnapshots(
                                 pod.backupFolder,
-                                null,
+                                new BackupFolder(
+                                        pod.backupFolder.toAbsolutePath().normalize(), FORMAT),
                                 new InitialSnapshots.Search(
                                         FORMAT,
                                         BackupOwner.ofSeeds(config),

@@ -178,7 +178,7 @@ class DisasterRecoveryIT {
     void bootstrapsTwiceFromOneBackup() throws Exception {
         Path older = Files.createDirectory(work.resolve("older"));
         Path newer = Files.createDirectory(work.resolve("newer"));
-        cluster.form("initial-snapshot=" + older); // empty so far
+        cluster.form();
         save(b, older.resolve("backup-2026-05-02T06-00-00Z.db"));
         cluster.put("saved");
         Path backup = save(c, newer.resolve("backup-2026-05-01T06-00-00Z.db"));

@@ -18,7 +18,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -143,6 +146,49 @@ class SafeStartupTest extends EmbeddedNodes {
                 (_, url) -> String.valueOf(url).replace("http", scheme));
 
         assertThatThrownBy(() -> node.launch().member()).hasMessageContaining(advice);
+    }
+
+    @Test
+    void seedsWaitOnAnEmptyLocationUntilOneOfThemFindsAState() throws IOException {
+        Node former = single();
+        former.put("key", 1);
+        Path saved = work.resolve("saved.db");
+        succeeds(former, "snapshot save " + saved);
+        former.stop();
+        nodes.clear();
+        Files.move(work.resolve("m1"), work.resolve("lost"));
+
+        String metrics = "http://127.0.0.1:" + FreePort.next();
+        Node first = new Node("listen-metrics-urls=" + metrics, "listen-peer-urls=" + former.peerUrl);
+        first.settings.put("initial-advertise-peer-urls", former.peerUrl);
+        new Node();
+        Node third = new Node();
+        List<CompletableFuture<EmbeddedMember>> startups = new ArrayList<>();
+        for (Node seed : nodes) {
+            Path location = Files.createDirectory(work.resolve("backups-" + seed.name));
+            seed.settings.putAll(Map.of(
+                    "autopilot", "true", "initial-cluster", initialCluster(), "initial-snapshot", location.toString()));
+            startups.add(CompletableFuture.supplyAsync(() -> seed.launch().member(), Thread::startVirtualThread));
+        }
+        Conditions.retry(
+                "the reason for the wait",
+                () -> new InProcessCtl(metrics).run("doctor", "").out(),
+                out -> {
+                    assertThat(startups).noneMatch(CompletableFuture::isDone);
+                    return out.contains("finds no backup in");
+                });
+
+        Files.move(saved, work.resolve("backups-m1/backup-2026-05-01T06-00-00Z.db"));
+        startups.forEach(CompletableFuture::join);
+        Conditions.retry(
+                "the key", () -> ctl(third, "get key --print-value-only").out(), "v\n"::equals);
+    }
+
+    @Test
+    void aSeedStartsEmptyOnItsOwnEmptyBackupLocation() throws IOException {
+        Path location = Files.createDirectory(work.resolve("backups"));
+        Node node = single("autopilot=true", "backup-dir=" + location, "initial-snapshot=" + location + "/");
+        assertThat(members(node)).isOne();
     }
 
     @Test

@@ -56,7 +56,7 @@ final class SeedFiles {
         } else if (known.unread() || pause.isZero() || clock.monotonicNanos() - readNanos >= pause.toNanos()) {
             known = initial == null
                     ? new KnownData(List.of(), files.backup().get(), false, List.of())
-                    : new KnownData(List.of(), Optional.empty(), false, initial.find());
+                    : new KnownData(List.of(), Optional.empty(), false, initial.report());
             readNanos = clock.monotonicNanos();
         }
     }

@@ -356,6 +356,7 @@ final class Sentences {
     static String operatorForBootstrap(BootstrapDecision bootstrap, Report own, Survey survey) {
         String reason = switch (bootstrap.outcome()) {
             case NO_LATEST_SNAPSHOT -> KNOWN_DATA + ": " + bootstrap.detail();
+            case EMPTY_LOCATION -> "initial-snapshot has nothing to restore";
             default -> KNOWN_DATA;
         };
         if (!bootstrap.choices().isEmpty()) {
@@ -366,6 +367,9 @@ final class Sentences {
     }
 
     static String remedy(BootstrapDecision bootstrap) {
+        if (bootstrap.outcome() == BootstrapDecision.Outcome.EMPTY_LOCATION) {
+            return "Mount its volume, or correct the setting. To start empty, restart the seeds without initial-snapshot";
+        }
         return bootstrap.choices().isEmpty()
                 ? KEEP_OR_GIVE_UP
                 : "Restart all seeds with one of these settings, which delete nothing. " + bootstrap.choices();

@@ -49,7 +49,9 @@ public final class InitialSnapshots {
     private final Map<Version, Optional<KnownSnapshot>> cache = new HashMap<>(); // empty for a file that is skipped
     private final Set<Entry> verified = new HashSet<>();
     private final Set<Entry> skipped = new HashSet<>();
+    private final boolean isOwnLocation;
     private boolean wasEmpty;
+    private boolean hasExcluded; // whether the selection hid a file of the last search
 
     private record Version(Item file, Kind kind) {}
 
@@ -73,7 +75,8 @@ public final class InitialSnapshots {
     InitialSnapshots(@Nullable Path setting, BackupStore location, @Nullable BackupStore own, Search search) {
         this.setting = setting;
         this.location = new BackupCatalog(location, search.context);
-        this.own = own == null || own.isSameAs(location) ? null : new BackupCatalog(own, search.context);
+        isOwnLocation = own != null && own.isSameAs(location);
+        this.own = own == null || isOwnLocation ? null : new BackupCatalog(own, search.context);
         format = search.format;
         seeds = search.seeds;
         selection = search.selection;
@@ -119,6 +122,7 @@ public final class InitialSnapshots {
             if (own != null) {
                 addBackups(own, Kind.PROTECTED, found);
             }
+            hasExcluded = found.stream().anyMatch(selection::hides);
             // Without a state to restore, other clusters that write to the same location do not matter. One with the
             // seeds' token may be this cluster before a move.
             BackupRanking ranking = ranking(found);
@@ -131,6 +135,14 @@ public final class InitialSnapshots {
         } catch (IOException e) {
             throw new SnapshotException("cannot look for the initial-snapshot: " + FailureText.of(e), e);
         }
+    }
+
+    /** Like {@link #find}, but reports an empty location that a first startup does not explain. */
+    public List<KnownSnapshot> report() {
+        List<KnownSnapshot> found = find();
+        return found.isEmpty() && !isOwnLocation && !hasExcluded
+                ? List.of(KnownSnapshot.withoutContent(location.store.locate(""), Kind.EMPTY))
+                : found;
     }
 
     private BackupRanking ranking(List<KnownSnapshot> files) {

@@ -248,6 +248,17 @@ class InitialSnapshotsTest {
     }
 
     @Test
+    void reportsAnEmptyLocationUnlessTheOperatorHasChosenToStartEmpty(@TempDir Path empty) throws IOException {
+        BackupFolder own = new BackupFolder(folder, new TextSnapshots());
+        var search = Timelines.search(
+                new TextSnapshots(), SEEDS, TimelineSelection.parse(empty + "#timelines=-7"), RestoreContext.DIRECT);
+        InitialSnapshots snapshots = new InitialSnapshots(empty, own, search);
+        assertThat(snapshots.report()).extracting(KnownSnapshot::kind).containsExactly(Kind.EMPTY);
+        recorded(1, 10);
+        assertThat(snapshots.report()).isEmpty();
+    }
+
+    @Test
     void protectsABackupThatIsNewerThanTheNamedFile() throws IOException {
         Path named = Files.move(backup(1, 5), folder.resolve("snapshot.db"));
         InitialSnapshots snapshots = new InitialSnapshots(

@@ -44,7 +44,9 @@ public record BootstrapDecision(
         /** A seed knows of data that is not in a file that {@code initial-snapshot} offers. */
         KNOWN_DATA,
         /** None of the offered files is known to include all other files. */
-        NO_LATEST_SNAPSHOT
+        NO_LATEST_SNAPSHOT,
+        /** No seed finds a state, although {@code initial-snapshot} names a location that should have one. */
+        EMPTY_LOCATION
     }
 
     /**
@@ -94,11 +96,14 @@ public record BootstrapDecision(
         List<Place> all = seeds.entrySet().stream()
                 .flatMap(seed ->
                         seed.getValue().obstacle().snapshots().stream().map(file -> new Place(seed.getKey(), file)))
+                .filter(place -> place.file.kind() != KnownSnapshot.Kind.EMPTY)
                 .toList();
         if (anyObjects(seeds, Obstacle.Kind.READING)) {
             return only(Outcome.READING);
         } else if (anyObjects(seeds, Obstacle.Kind.BLOCKED)) {
             return only(Outcome.KNOWN_DATA);
+        } else if (all.isEmpty() && anyObjects(seeds, Obstacle.Kind.SNAPSHOTS)) {
+            return only(Outcome.EMPTY_LOCATION);
         } else if (all.isEmpty() && selection.chosen() == null) {
             return only(Outcome.EMPTY);
         } else if (!all.isEmpty() && all.stream().noneMatch(place -> isChoosable(place.file, owner, selection))) {

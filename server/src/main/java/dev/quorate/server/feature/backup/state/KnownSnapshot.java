@@ -47,7 +47,9 @@ public record KnownSnapshot(
         /** It is a timeline that has writes, but no full backup. It cannot be restored. */
         LOG,
         /** It is a backup of which only the record is left. */
-        LOST
+        LOST,
+        /** The location of {@code initial-snapshot} is empty, and the seed's own backups do not go there. */
+        EMPTY
     }
 
     public static KnownSnapshot withoutContent(String path, Kind kind) {
@@ -134,6 +136,8 @@ public record KnownSnapshot(
     public String describe() {
         if (kind == Kind.MISSING) {
             return "does not find its initial-snapshot " + path;
+        } else if (kind == Kind.EMPTY) {
+            return "finds no backup in " + path;
         } else if (kind == Kind.LOG) {
             return "has the log of timeline " + timelineId() + ", but no full backup of it";
         } else if (kind == Kind.LOST) {
