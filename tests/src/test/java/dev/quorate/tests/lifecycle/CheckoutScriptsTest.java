@@ -15,7 +15,6 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code ./quorated} and {@code ./quoratectl} of a checkout, with a fake Maven that runs the file "during". */
@@ -97,20 +96,30 @@ class CheckoutScriptsTest {
         assertThat(work.resolve("target/build.log")).content().contains("[WARNING] other");
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            Failed to execute goal: Quorate needs JDK 25 or later, but Maven runs on 24.0.2 | Quorate needs JDK 25 or later
-            Failed to execute goal: Quorate needs Maven 3.10 or later, but this is 3.8.7    | Quorate needs Maven 3.10 or later
-            """)
-    void rejectsAnOldJavaOrMavenWithOneLine(String error, String expected) throws IOException, InterruptedException {
-        Files.writeString(
-                work.resolve("during"), "printf '[ERROR] %s\\n' 'BUILD FAILURE' '" + error + "' '[Help 1]'; exit 1");
+    private static String failure(String error) {
+        return "printf '[ERROR] %s\\n' 'BUILD FAILURE' 'Failed to execute goal: " + error + "' '[Help 1]'; exit 1";
+    }
+
+    @Test
+    void rejectsAnOldJavaWithOneLine() throws IOException, InterruptedException {
+        Files.writeString(work.resolve("during"), failure("Quorate needs JDK 25 or later, but Maven runs on 24.0.2"));
 
         assertThat(run("./quoratectl 2>&1 || echo \"status $?\""))
                 .satisfiesExactly(
                         line -> assertThat(line).startsWith("quorated: building"),
-                        line -> assertThat(line).startsWith("quorated: " + expected),
+                        line -> assertThat(line).startsWith("quorated: Quorate needs JDK 25 or later"),
                         line -> assertThat(line).isEqualTo("status 1"));
+    }
+
+    @Test
+    void usesTheWrapperInPlaceOfAnOldMaven() throws IOException, InterruptedException {
+        Files.move(work.resolve("tools/mvn"), work.resolve("mvnw"));
+        Files.writeString(
+                work.resolve("tools/mvn"),
+                "#!/bin/sh\n" + failure("Quorate needs Maven 3.10 or later, but this is 3.8.7"));
+
+        assertThat(run("chmod +x tools/mvn; ./quorated")).containsExactly("quorated");
+        assertThat(builds()).hasSize(1);
     }
 
     @Test
