@@ -61,6 +61,8 @@ final class BackupCommands {
                                     The directory of the file needs room for twice the store.\
                                     """)
                                 .flags(state)
+                                .flags(Flag.bool(
+                                        "accept-suspect", "fetch a state that may have the data of an outvoted member"))
                                 .runs((arguments, console) -> new BackupRestore(arguments, console).fetch()));
     }
 

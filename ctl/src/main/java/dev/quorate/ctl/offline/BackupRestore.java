@@ -73,6 +73,9 @@ final class BackupRestore {
         }
         run(Objects.requireNonNull(file.toAbsolutePath().getParent()), List.of(), (timelines, point, scratch) -> {
             timelines.faults().forEach(this::warn);
+            if (!arguments.bool("accept-suspect")) {
+                refuseSuspect(timelines, point, ". To fetch the suspect data anyway, add --accept-suspect");
+            }
             write(point, file, scratch);
             console.out().println("Snapshot saved at " + file);
         });
@@ -99,11 +102,8 @@ final class BackupRestore {
             LogMark reached = write(point, file, scratch);
             if (!timelines.faults().isEmpty()) {
                 throw new ExitException(ExitException.FAILED, String.join("; ", timelines.faults()));
-            } else if (point.isOutvoted()) {
-                throw new ExitException(
-                        ExitException.FAILED,
-                        "this state may have the data of an outvoted member; \"quoratectl backup list\" shows the others");
             }
+            refuseSuspect(timelines, point, "");
             String result = cluster == null
                     ? "not compared with the cluster, since --endpoints is not given"
                     : cluster.compare(
@@ -113,6 +113,13 @@ final class BackupRestore {
                 awaitArchive(timelines, point.timelineId(), reached.revision(), cluster.revision());
             }
         });
+    }
+
+    private static void refuseSuspect(BackupTimelines timelines, RestorePoint point, String remedy) throws IOException {
+        if (point.isOutvoted()) {
+            throw new ExitException(
+                    ExitException.FAILED, timelines.refusalOf(point.backup()).orElseThrow() + remedy);
+        }
     }
 
     /** Fails unless the archive reaches the revision that the cluster had when this command asked for its hash. */

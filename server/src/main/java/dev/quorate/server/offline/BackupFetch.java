@@ -24,18 +24,22 @@ import dev.quorate.server.config.ConfigRules;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.feature.backup.BackupCatalog;
+import dev.quorate.server.feature.backup.BackupTimelines;
 import dev.quorate.server.feature.backup.RestorePoint;
 import dev.quorate.server.feature.backup.segment.LogMark;
 import dev.quorate.server.feature.backup.store.BackupBucket;
 import dev.quorate.server.feature.backup.store.BackupFolder;
+import dev.quorate.server.feature.backup.store.BackupName;
 import dev.quorate.server.feature.backup.store.BackupStore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
@@ -96,6 +100,23 @@ public final class BackupFetch {
         } catch (IOException e) {
             return Optional.of(
                     "cannot check whether an outvoted member has written " + file + ": " + FailureText.of(e));
+        }
+    }
+
+    /** Throws {@link IllegalArgumentException} if a file is a backup that an outvoted member may have written. */
+    static void requireNotSuspect(Path file) {
+        try {
+            if (Files.exists(file) && BackupCatalog.isMarked(file)) {
+                Path real = file.toRealPath();
+                var folder = new BackupFolder(Objects.requireNonNull(real.getParent()), SnapshotFormats.find());
+                throw new IllegalArgumentException(new BackupTimelines(folder)
+                                .refusalOf(real.toString())
+                                .orElse(file + " may have the wrong data of an outvoted member")
+                        + ". To restore the suspect data anyway, delete "
+                        + real.resolveSibling(BackupName.markerOf(String.valueOf(real.getFileName()))));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot check whether an outvoted member has written " + file, e);
         }
     }
 

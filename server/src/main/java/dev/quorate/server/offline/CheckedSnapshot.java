@@ -21,6 +21,7 @@ record CheckedSnapshot(SnapshotFile file, CompletableFuture<Void> hash) implemen
         } else if (source.endsWith("snap/db")) {
             VerdictLift.requireNoVerdict(source.resolve("../..").normalize());
         }
+        BackupFetch.requireNotSuspect(source);
         SnapshotFormat format = SnapshotFormats.find();
         CompletableFuture<Void> hash = skipHashCheck
                 ? CompletableFuture.completedFuture(null)

@@ -147,18 +147,23 @@ class BackupCommandsTest {
     }
 
     @Test
-    void namesTheBackupOfAnOutvotedMember() throws IOException {
+    void restoresTheBackupOfAnOutvotedMemberOnlyOnDemand() throws IOException {
         Path backup = files(work, ".*/backup-[^/]*\\.db").get(0);
         Files.createFile(backup.resolveSibling(".outvoted-" + backup.getFileName()));
         String warning = backup + " may have wrong data, since the outvoted member ";
         assertThat(succeed("backup list DIR/backups")).contains("warning: " + warning);
         assertThat(succeed("backup list DIR/backups -w json")).contains("\"outvoted\":[\"" + warning);
         assertThat(fail("backup verify DIR/backups", 1)).contains(warning);
-        assertThat(run("backup fetch DIR/backups DIR/fetched.db").err()).contains(warning);
-        assertThat(work.resolve("fetched.db")).exists();
-        assertThat(run("snapshot restore " + backup + " --data-dir DIR/restored")
-                        .err())
-                .contains("outvoted member");
+        assertThat(fail("backup fetch DIR/backups DIR/new.db", 1))
+                .contains(warning, "no good backup", "--accept-suspect");
+        succeed("backup fetch DIR/backups DIR/fetched.db --accept-suspect");
+        succeed("snapshot restore DIR/fetched.db --data-dir DIR/fetched");
+        String restore = "snapshot restore " + backup + " --data-dir DIR/restored";
+        Path marker = backup.resolveSibling(".outvoted-" + backup.getFileName());
+        assertThat(fail(restore, 1)).contains("no good backup", "delete " + marker.toRealPath());
+        assertThat(work.resolve("restored")).doesNotExist();
+        Files.delete(marker);
+        succeed(restore);
     }
 
     @Test

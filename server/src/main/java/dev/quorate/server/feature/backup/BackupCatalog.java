@@ -33,6 +33,7 @@ import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -309,6 +310,21 @@ public final class BackupCatalog {
                                 .index()
                         >= backup.index())
                 .orElse(backup);
+    }
+
+    /** Returns why a suspect backup is not restored, with the last good state of its timeline. */
+    String refusalOf(KnownSnapshot suspect, List<Entry> backups) throws IOException {
+        String good = "Its timeline has no good backup here";
+        for (Entry base : basesOf(backups, suspect.timelineId())) {
+            if (!base.isOutvoted()) {
+                List<SegmentName> chain = SegmentName.chain(log(base.timelineId(), base.index()), base.index());
+                LogMark last = SegmentName.reach(base.mark(), chain);
+                good = "The last good state is revision " + last.revision() + " of "
+                        + Instant.ofEpochMilli(last.millis()) + ", from " + store.locate(base.name());
+                break;
+            }
+        }
+        return suspect.describeOutvoted() + ". " + good;
     }
 
     static List<KnownSnapshot> records(List<Entry> entries) {

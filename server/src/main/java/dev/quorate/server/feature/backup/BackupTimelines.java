@@ -123,6 +123,16 @@ public final class BackupTimelines {
                 .toList();
     }
 
+    /** Returns why a suspect backup is not restored, with the last good state; empty for any other path. */
+    public Optional<String> refusalOf(String backup) throws IOException {
+        for (Entry entry : entries) {
+            if (entry.isOutvoted() && locate(entry).equals(backup)) {
+                return Optional.of(catalog.refusalOf(entry.latest(), entries));
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Describes each object that is in no span. */
     public List<String> others() {
         List<String> others = new ArrayList<>();

@@ -168,9 +168,6 @@ public final class InitialSnapshots {
                     return point;
                 }
             }
-            if (chosen.isOutvoted()) {
-                warnOfOutvoted(chosen.describeOutvoted());
-            }
             return null;
         } catch (IOException e) {
             throw new SnapshotException("cannot read the initial-snapshot: " + FailureText.of(e), e);
@@ -207,7 +204,7 @@ public final class InitialSnapshots {
         boolean latestRecord = true; // nor has one with a record
         for (Entry backup : backups) {
             KnownSnapshot read = backup.error().isEmpty() || latestRecord
-                    ? read(catalog, backup, kind, latestName).orElse(null)
+                    ? read(catalog, backup, backups, kind, latestName).orElse(null)
                     : skip(catalog, backup);
             if (read != null) {
                 KnownSnapshot next =
@@ -281,12 +278,18 @@ public final class InitialSnapshots {
     }
 
     /** Returns empty for a file without a record that is not of these seeds. If it cannot be read, its name decides. */
-    private Optional<KnownSnapshot> read(BackupCatalog catalog, Entry backup, Kind kind, boolean latestName)
+    private Optional<KnownSnapshot> read(
+            BackupCatalog catalog, Entry backup, List<Entry> backups, Kind kind, boolean latestName)
             throws IOException {
         String path = catalog.store.locate(backup.name());
         if (backup.known() != null) {
             boolean foreign = kind == Kind.BACKUP && !ExistingBackups.belongs(catalog, backup, seeds);
-            return Optional.of(backup.latest().at(path, foreign ? Kind.FOREIGN : kind));
+            KnownSnapshot state = backup.latest().at(path, foreign ? Kind.FOREIGN : kind);
+            boolean replayed = kind == Kind.BACKUP
+                    && backup.isOutvoted()
+                    && !BackupCatalog.sourceOf(backup, backups, logFor(catalog, backup))
+                            .isOutvoted();
+            return Optional.of(replayed ? state.asReplayed() : state);
         } else if (catalog.store.requiresRecords()) {
             if (backup.lacksRecord()) {
                 return Optional.empty();
@@ -339,7 +342,9 @@ public final class InitialSnapshots {
         List<SegmentName> log = backup.isBase() ? logFor(catalog, backup) : List.of();
         Entry source = BackupCatalog.sourceOf(backup, backups, log);
         String path = source.latest().path();
-        if (backup.isOutvoted()) { // before any failure of the objects that replace it
+        if (source.isOutvoted()) {
+            warnOfOutvoted(catalog.refusalOf(source.latest(), backups));
+        } else if (backup.isOutvoted()) { // before any failure of the objects that replace it
             RestorePoint.atIndex(catalog, backup, log, backup.index())
                     .avoidingOutvoted(backups, log)
                     .warning()

@@ -420,6 +420,7 @@ final class OutvotedModel {
             for (Stored backup : location.backups()) {
                 RestorePoint point = timelines.atTime(null, backup.millis());
                 checkNamed(point);
+                checkRefusal(timelines, point);
                 if (wrong.contains(backup)) {
                     require(timelines.outvoted().toString().contains(backup.backup()), Rule.NAMED, backup);
                     if (location.backups().stream()
@@ -445,6 +446,16 @@ final class OutvotedModel {
         }
     }
 
+    private void checkRefusal(BackupTimelines timelines, RestorePoint point) throws IOException {
+        String refusal = timelines.refusalOf(point.backup()).orElse("");
+        require(refusal.isEmpty() != point.isOutvoted(), Rule.NAMED, refusal);
+        int from = refusal.lastIndexOf(", from ");
+        if (from >= 0) {
+            String good = refusal.substring(from + ", from ".length());
+            require(timelines.refusalOf(good).isEmpty(), Rule.NAMED, refusal);
+        }
+    }
+
     private void checkNamed(RestorePoint point) {
         boolean named =
                 point.isOutvoted() && point.warning().orElse("").contains(point.backup() + " may have wrong data");
@@ -466,7 +477,10 @@ final class OutvotedModel {
             }
         }
         BackupChoice choice = BackupChoice.among(files, ArchiveModel.OWNER, TimelineSelection.NONE);
-        return Objects.requireNonNull(seeds.get(choice.index()).pointOf(Objects.requireNonNull(choice.snapshot())));
+        KnownSnapshot chosen = Objects.requireNonNull(choice.snapshot());
+        RestorePoint point = Objects.requireNonNull(seeds.get(choice.index()).pointOf(chosen));
+        require(chosen.isOutvoted() == point.isOutvoted(), Rule.NAMED, "the seeds wait only for suspect data");
+        return point;
     }
 
     private boolean isRight(RestorePoint point) {

@@ -113,6 +113,16 @@ public record BootstrapDecision(
         if (!choice.obstacle().isEmpty()) {
             return new BootstrapDecision(Outcome.NO_LATEST_SNAPSHOT, "", null, choice.obstacle(), choice.choices());
         }
+        KnownSnapshot best = choice.snapshot();
+        if (best != null && best.isOutvoted()) {
+            return new BootstrapDecision(
+                    Outcome.NO_LATEST_SNAPSHOT,
+                    "",
+                    null,
+                    best.describeOutvoted(),
+                    "Start the seeds from the last good state, which \"quoratectl backup verify\" names."
+                            + " To restore the suspect data anyway, delete its marker .outvoted-NAME in the backup location, and restart the seeds");
+        }
         return choice.snapshot() == null
                 ? only(Outcome.EMPTY)
                 : new BootstrapDecision(Outcome.RESTORE, all.get(choice.index()).seed, choice.snapshot(), "", "");

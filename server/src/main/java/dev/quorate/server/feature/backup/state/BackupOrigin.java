@@ -38,14 +38,14 @@ public record BackupOrigin(
         this(timeline, owner, millis, scheduled, 0, new Writer(0, 0, false, Set.of()));
     }
 
-    BackupOrigin asOutvoted() {
+    BackupOrigin withOutvoted(boolean outvoted) {
         return new BackupOrigin(
                 timeline,
                 owner,
                 millis,
                 scheduled,
                 entryHash,
-                new Writer(writer.member, writer.lastVerdict, true, writer.lifts));
+                new Writer(writer.member, writer.lastVerdict, outvoted, writer.lifts));
     }
 
     Bytes encode() {

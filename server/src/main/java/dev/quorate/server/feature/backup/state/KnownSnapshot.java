@@ -74,7 +74,12 @@ public record KnownSnapshot(
     }
 
     public KnownSnapshot asOutvoted() {
-        return new KnownSnapshot(path, kind, content, origin == null ? null : origin.asOutvoted(), millis);
+        return new KnownSnapshot(path, kind, content, origin == null ? null : origin.withOutvoted(true), millis);
+    }
+
+    /** Returns this state as a replay on a good backup gives it. */
+    public KnownSnapshot asReplayed() {
+        return new KnownSnapshot(path, kind, content, origin == null ? null : origin.withOutvoted(false), millis);
     }
 
     /** Returns a sentence about a file that {@linkplain #isOutvoted is outvoted}. */

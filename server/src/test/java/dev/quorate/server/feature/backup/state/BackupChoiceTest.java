@@ -5,13 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.Member;
 import dev.quorate.server.feature.autopilot.decision.BootstrapDecision;
+import dev.quorate.server.feature.autopilot.state.Instance;
+import dev.quorate.server.feature.autopilot.state.Instance.Stage;
+import dev.quorate.server.feature.autopilot.state.Obstacle;
+import dev.quorate.server.feature.autopilot.state.Repair;
+import dev.quorate.server.feature.autopilot.state.Report;
 import dev.quorate.server.feature.backup.state.KnownSnapshot.Kind;
 import dev.quorate.server.timeline.Ancestry;
+import dev.quorate.server.timeline.Lineage;
 import dev.quorate.server.timeline.Position;
 import dev.quorate.server.timeline.Timeline;
 import dev.quorate.server.timeline.TimelineId;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -119,6 +127,36 @@ class BackupChoiceTest {
         assertThat(choose("", neighbour).choices())
                 .endsWith("To start empty, use --initial-snapshot='/backups#timelines=-c'");
         assertThat(choose("#timelines=-c", neighbour)).isEqualTo(new BackupChoice(/* index= */ -1, null, "", ""));
+    }
+
+    @Test
+    void theSeedsWaitOnlyIfTheLatestStateOfAllIsSuspect() {
+        KnownSnapshot suspect = FIRST.asOutvoted();
+        assertThat(decide(suspect).needsOperator()).isTrue();
+        assertThat(decide(suspect).detail()).contains("may have wrong data");
+        assertThat(decide(suspect.asReplayed()).snapshot()).isEqualTo(FIRST);
+        KnownSnapshot later = state("a", Ancestry.NONE, HOME, FIRST_INDEX + 1);
+        assertThat(decide(suspect, later).snapshot()).isEqualTo(later);
+    }
+
+    private static BootstrapDecision decide(KnownSnapshot... files) {
+        Obstacle found = new Obstacle(Obstacle.Kind.SNAPSHOTS, "has backups", List.of(files));
+        Report seed = new Report(
+                new Instance(
+                        new Member(1, "a", List.of("http://a:2380"), List.of(), true),
+                        Stage.EMPTY,
+                        Lineage.of(0),
+                        List.of(),
+                        false,
+                        "",
+                        false,
+                        Repair.NONE),
+                new Report.Status(false, false, false),
+                "",
+                "",
+                false,
+                found);
+        return BootstrapDecision.of(new TreeMap<>(Map.of("m1", seed)), HOME, TimelineSelection.parse("/backups"));
     }
 
     @Test
