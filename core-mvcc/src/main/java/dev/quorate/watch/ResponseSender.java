@@ -74,8 +74,8 @@ final class ResponseSender {
         add(stream, control(revision, watchId, true, false, ""));
     }
 
-    void sendCanceled(HubStream stream, long watchId, long revision) {
-        add(stream, control(revision, watchId, false, true, ""));
+    void sendCanceled(HubStream stream, long watchId, long revision, String reason) {
+        add(stream, control(revision, watchId, false, true, reason));
     }
 
     /** Sends the response to a create request that failed. */

@@ -205,6 +205,9 @@ public final class KeyQueue {
      */
     static Throwable toClientError(Throwable failure) {
         Throwable cause = EtcdException.causeOf(failure);
+        if (cause instanceof EtcdException known && known.isOutvoted()) {
+            return EtcdException.outvoted(); // so that the client continues on another member
+        }
         return cause instanceof EtcdException known && known.getMessage() != null && !QuotaReport.isExceeded(known)
                 ? new EtcdException(StatusCode.UNKNOWN, known.getMessage())
                 : cause;

@@ -48,6 +48,7 @@ public final class Transients {
     public static boolean ofBlockingCall(Throwable failure, boolean write) {
         return failure instanceof EtcdException known
                 && !known.is(EtcdError.STOPPED)
+                && !known.isOutvoted()
                 && (known.code() == StatusCode.UNAVAILABLE || known.is(EtcdError.PROPOSAL_DROPPED))
                 && !(write && known.isOutcomeUnknown());
     }
@@ -72,7 +73,10 @@ public final class Transients {
 
     /** Returns whether a waiting Lock or Campaign RPC retries a read. It cannot replace an outdated auth token. */
     static boolean ofQueue(Throwable failure) {
-        return ofWatch(failure) && !((EtcdException) failure).is(EtcdError.AUTH_OLD_REVISION);
+        return failure instanceof EtcdException known
+                && ofWatch(known)
+                && !known.is(EtcdError.AUTH_OLD_REVISION)
+                && !known.isOutvoted();
     }
 
     /** Returns whether the check of a remote store's history is repeated. Only a closed client cancels it. */
@@ -112,6 +116,8 @@ public final class Transients {
     static EtcdException ofCancelReason(String reason) {
         if (reason.equals(FullHeap.TEXT)) {
             return FullHeap.failure();
+        } else if (reason.equals(EtcdException.OUTVOTED)) {
+            return EtcdException.outvoted();
         } else if (reason.startsWith(STOPPED_PREFIX)) {
             return EtcdError.STOPPED.exception().refused(reason.substring(STOPPED_PREFIX.length()));
         }

@@ -11,6 +11,15 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.STABLE)
 public final class EtcdException extends RuntimeException {
+    /** Text of {@link #outvoted}, and the cancel reason of that member's watchers. */
+    @API(status = API.Status.INTERNAL)
+    public static final String OUTVOTED = "a majority has outvoted the data of this member, so it serves no clients;"
+            + " use another member, and run \"quoratectl doctor\"";
+
+    /** What gRPC sends for {@link #outvoted}. etcd's Go client retries a write elsewhere only after such a text. */
+    @API(status = API.Status.INTERNAL)
+    public static final String OUTVOTED_IN_GRPC = "there is no connection available";
+
     private static final long serialVersionUID = 1L;
 
     private final StatusCode code;
@@ -46,6 +55,18 @@ public final class EtcdException extends RuntimeException {
      */
     public static Throwable causeOf(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    /** Returns the refusal of a member that knows its data to be wrong. */
+    @API(status = API.Status.INTERNAL)
+    public static EtcdException outvoted() {
+        return new EtcdException(StatusCode.UNAVAILABLE, OUTVOTED, true, null);
+    }
+
+    /** Returns whether this has the text of {@link #outvoted}. */
+    @API(status = API.Status.INTERNAL)
+    public boolean isOutvoted() {
+        return OUTVOTED.equals(getMessage());
     }
 
     /** Returns the status code. */

@@ -104,7 +104,7 @@ public enum ProblemCode {
      * <p>See docs/operators/disaster-recovery.md#an-outvoted-member.
      */
     HASHES_MINORITY(
-            "delete nothing. Save that member's keys with \"quoratectl export --skip-leased=false\", and compare them with another"
+            "delete nothing. Export that member's keys (docs/operators/disaster-recovery.md#save-and-compare-keys), and compare them with another"
                     + " member's. \"quoratectl doctor\" checks whether it can then be replaced"),
     /**
      * This member and the peer in {@code subject} have different data, and it knows of no majority, or the verdict was

@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -227,9 +226,8 @@ final class Agreement {
 
     /** A majority can have copied wrong data, so the operator compares the keys first. */
     private String saveAndReplace(long id) {
-        return "save its keys with \"quoratectl export '' --skip-leased=false --endpoints="
-                + Objects.requireNonNull(survey.reached.get(id)).address()
-                + " > FILE\", and compare them with another member's, since it may have a write that the others lack,"
+        return "save its keys as docs/operators/disaster-recovery.md#save-and-compare-keys describes,"
+                + " and compare them with another member's, since it may have a write that the others lack,"
                 + " or the only right value. If the others are right, replace it: " + survey.replacement(id);
     }
 

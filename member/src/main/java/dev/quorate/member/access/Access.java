@@ -92,6 +92,15 @@ public final class Access implements KeyMemory.Permissions {
         return auth == control.authenticator().state() ? auth : state(); // a reload may have ended in between
     }
 
+    /** Starts a request, unless this member knows that its data is wrong. That refuses a trusted caller too. */
+    public <T> CompletableFuture<T> unlessOutvoted(Supplier<CompletableFuture<T>> request) {
+        return isOutvoted() ? CompletableFuture.failedFuture(EtcdException.outvoted()) : request.get();
+    }
+
+    public boolean isOutvoted() {
+        return control.replication().quarantine().isOutvotedAlone();
+    }
+
     /** Returns whether requests of the caller need no permissions. */
     public boolean isOpen() {
         return unrestricted || control.isDisabled();
@@ -133,7 +142,9 @@ public final class Access implements KeyMemory.Permissions {
 
     /** Proposes a command with the identity of the caller, and counts its response in a reservation. */
     public <R> CompletableFuture<R> propose(Command<R> command, ResponseMemory response) {
-        if (control.isDisabled()) {
+        if (isOutvoted() && !(unrestricted && command instanceof Command.Compaction)) { // the member compacts itself
+            return CompletableFuture.failedFuture(EtcdException.outvoted());
+        } else if (control.isDisabled()) {
             return control.replication().proposals().propose(command, Identity.NONE, response, turn);
         }
         return identified(identity -> control.replication().proposals().propose(command, identity, response, turn));

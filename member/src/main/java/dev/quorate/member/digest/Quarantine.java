@@ -118,8 +118,7 @@ public final class Quarantine implements SnapshotGuard {
         return maySend()
                 ? Optional.empty()
                 : Optional.of(
-                        "a majority has outvoted the data of this member, so it sends no snapshot. Use another member,"
-                                + " or read this one's keys with \"quoratectl export --skip-leased=false\". "
+                        "a majority has outvoted the data of this member, so it sends no snapshot. Use another member. "
                                 + howToLift(cluster.memberId()));
     }
 

@@ -87,13 +87,13 @@ public final class AuthService implements Auth {
     /** Reads users and roles. Like a command, the query sees all changes that were acknowledged before. */
     private <T> CompletableFuture<T> query(BiFunction<AuthState, Identity, T> query) {
         Supplier<Identity> reader = access.reader();
-        return reads.read(
+        return access.unlessOutvoted(() -> reads.read(
                 true,
                 () -> {
                     AuthState state = access.state();
                     return query.apply(state, state.enabled() ? reader.get() : Identity.NONE);
                 },
-                () -> true);
+                () -> true));
     }
 
     @Override
@@ -130,7 +130,8 @@ public final class AuthService implements Auth {
     @Override
     public CompletableFuture<AuthenticateResponse> authenticate(String name, String password) {
         Bytes user = Bytes.utf8(name);
-        CompletableFuture<AuthenticateResponse> login = logins.logIn(access, user, Bytes.utf8(password), header);
+        CompletableFuture<AuthenticateResponse> login =
+                access.unlessOutvoted(() -> logins.logIn(access, user, Bytes.utf8(password), header));
         var _ = login.whenComplete((response, failure) -> access.countLogin(user, failure));
         return login;
     }

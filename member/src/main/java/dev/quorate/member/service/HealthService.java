@@ -97,9 +97,7 @@ final class HealthService implements Health {
         if (alarms.isActive(AlarmType.CORRUPT)) {
             return "alarm activated: CORRUPT";
         }
-        return quarantine.isOutvotedAlone()
-                ? "a majority has outvoted the data of this member; run quoratectl doctor"
-                : "";
+        return quarantine.isOutvotedAlone() ? EtcdException.OUTVOTED : "";
     }
 
     private static CompletableFuture<Check> result(String name, String failure) {
@@ -146,7 +144,9 @@ final class HealthService implements Health {
         if (!stalled.isEmpty()) { // before the read, which could block forever on a stalled worker
             return CompletableFuture.completedFuture("STALLED WORKERS:" + String.join(",", stalled));
         }
-        if (!serializable && consensus.status().leaderId() == 0) {
+        if (!serializable && quarantine.isOutvotedAlone()) { // the serializable check is a common liveness probe
+            return CompletableFuture.completedFuture(EtcdException.OUTVOTED);
+        } else if (!serializable && consensus.status().leaderId() == 0) {
             return CompletableFuture.completedFuture(databaseFault().orElse("RAFT NO LEADER"));
         }
         return probe(serializable).handle((done, failure) -> failure == null ? "" : "RANGE ERROR:" + textOf(failure));

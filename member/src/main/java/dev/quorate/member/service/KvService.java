@@ -143,10 +143,10 @@ public final class KvService implements Kv {
         } catch (EtcdException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return read(request);
+        return access.unlessOutvoted(() -> read(request));
     }
 
-    /** Reads without validating the request. */
+    /** Reads without validating the request, also on an outvoted member. */
     CompletableFuture<RangeResponse> read(RangeRequest request) {
         counts.range();
         long start = times.now();
@@ -168,12 +168,12 @@ public final class KvService implements Kv {
     /** Reads the first keys of a range until they reach a size. Checks no permission. */
     CompletableFuture<RangeResponse> page(RangeRequest request, int bytesMax) {
         counts.range();
-        return reads.readRows(
+        return access.unlessOutvoted(() -> reads.readRows(
                 !request.serializable(),
                 access.address(),
                 request,
                 () -> headers.fill(store.page(request, bytesMax)),
-                () -> isShort(request));
+                () -> isShort(request)));
     }
 
     private RangeResponse timedRange(Supplier<Identity> reader, RangeRequest request, long startNanos) {
@@ -226,13 +226,16 @@ public final class KvService implements Kv {
             return withHeaders(
                     store.rangeStream(request, streamChunkBytes, memory.shareBytes() / PAGES_IN_SHARE), auth);
         };
-        return whenKnown(
+        return access.unlessOutvoted(() -> whenKnown(
                 request.serializable() ? request.revision() : 0,
-                () -> reads.read(!request.serializable(), read, () -> true));
+                () -> reads.read(!request.serializable(), read, () -> true)));
     }
 
     private RangeStream withHeaders(RangeStream chunks, AuthState auth) {
         return () -> {
+            if (access.isOutvoted()) {
+                throw EtcdException.outvoted();
+            }
             try {
                 RangeResponse chunk = reads.<@Nullable RangeResponse>continueRead(chunks::next);
                 access.recheck(auth);
@@ -292,7 +295,7 @@ public final class KvService implements Kv {
     /** Executes a transaction, and passes it to a function if it can write. */
     CompletableFuture<TxnResponse> txn(
             TxnRequest request, Function<Command.Txn, CompletableFuture<TxnResponse>> propose) {
-        return quota.admit(Quota.costOf(request), () -> admittedTxn(request, propose));
+        return access.unlessOutvoted(() -> quota.admit(Quota.costOf(request), () -> admittedTxn(request, propose)));
     }
 
     private CompletableFuture<TxnResponse> admittedTxn(

@@ -92,7 +92,8 @@ final class LeaseService implements Leases {
     public CompletableFuture<LeaseKeepAliveResponse> keepAlive(long id) {
         // Read before the renewal: at a later revision the lease may be revoked already.
         ResponseHeader header = header();
-        return keeping.renew(id).thenApply(ttl -> new LeaseKeepAliveResponse(header, id, ttl));
+        return access.unlessOutvoted(() -> keeping.renew(id))
+                .thenApply(ttl -> new LeaseKeepAliveResponse(header, id, ttl));
     }
 
     @Override
@@ -102,7 +103,7 @@ final class LeaseService implements Leases {
 
     @Override
     public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long id, boolean keys) {
-        return keeping.timeToLive(id, keys)
+        return access.unlessOutvoted(() -> keeping.timeToLive(id, keys))
                 .thenApply(time -> time.map(known -> new LeaseTimeToLiveResponse(
                                 header(), id, known.ttlSeconds(), known.grantedTtlSeconds(), known.keys()))
                         .orElseGet(() -> new LeaseTimeToLiveResponse(header(), id, -1, 0, List.of())));
@@ -114,7 +115,8 @@ final class LeaseService implements Leases {
     }
 
     CompletableFuture<LeaseLeasesResponse> localLeases() {
-        return CompletableFuture.completedFuture(new LeaseLeasesResponse(header(), lessor.list()));
+        return access.unlessOutvoted(
+                () -> CompletableFuture.completedFuture(new LeaseLeasesResponse(header(), lessor.list())));
     }
 
     private ResponseHeader header() {

@@ -97,6 +97,7 @@ public final class ServiceSet implements Services, Delegate.Source {
         Membership membership = state.membership();
         this.replication = replication;
         watches = parts.watches();
+        watches.refuseWhile(replication.quarantine()::isOutvotedAlone);
         keeping = parts.leases();
         delays = new AsyncDelays(environment.timer());
         localCopy = new LocalCopy(settings.log().has(LogKind.Trait.DELAYS_COPIES), state.store(), replication, delays);
@@ -148,6 +149,7 @@ public final class ServiceSet implements Services, Delegate.Source {
         schedule.every(settings.heartbeatMillis(), TimeUnit.MILLISECONDS, () -> {
             keeping.heartbeat();
             transfers.yieldIfOutvoted();
+            watches.cancelIfOutvoted();
         });
     }
 

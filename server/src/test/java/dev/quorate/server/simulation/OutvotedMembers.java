@@ -4,16 +4,28 @@ package dev.quorate.server.simulation;
 import static dev.quorate.server.simulation.ManualOperator.subjects;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Caller;
+import dev.quorate.api.inbound.Services;
+import dev.quorate.api.inbound.WatchStream;
+import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.Permission;
 import dev.quorate.api.model.PermissionType;
+import dev.quorate.api.model.RangeRequest;
+import dev.quorate.api.model.TxnRequest;
+import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.seed.Tally;
 import dev.quorate.member.digest.Verdict;
 import dev.quorate.schema.Buckets;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * One member writes a wrong row, and the cluster lives with it: members restart, miss entries, need snapshots and are
@@ -31,6 +43,8 @@ final class OutvotedMembers implements AutoCloseable {
         COPY_HAS_NO_VOTE,
         HANDS_OVER,
         NOT_READY,
+        REFUSES_CLIENTS,
+        ENDS_WATCHERS,
         FOLLOWER_WAITS,
         LIFT_ENDS_THE_WAIT,
         SNAPSHOT_ENDS_THE_VERDICT,
@@ -42,6 +56,7 @@ final class OutvotedMembers implements AutoCloseable {
     final Tally<Rule> tally = new Tally<>(Rule.class);
     private final Set<Long> wrong = new TreeSet<>(); // members whose rows were wrong when they last ran
     private final Set<Long> everWrong = new TreeSet<>();
+    private final Map<ServerProcess, WatchStream> watchers = new LinkedHashMap<>(); // opened while they served
     private boolean isolated; // each wrong member has saved a verdict on itself
     private boolean lifted;
 
@@ -77,6 +92,7 @@ final class OutvotedMembers implements AutoCloseable {
     private void plant() {
         world.pass(1_000);
         running().forEach(one -> one.crashIn(0));
+        running().forEach(one -> watchers.put(one, watch(one.services())));
         ServerProcess victim = world.dice(2) == 0 ? awaitLeader() : any();
         ServerMember away = world.anyOther(victim).host();
         if (world.dice(2) == 0) {
@@ -145,7 +161,64 @@ final class OutvotedMembers implements AutoCloseable {
         good.forEach(ServerMember::resume);
     }
 
+    private static WatchStream watch(Services services) {
+        WatchStream stream = services.watches().open(() -> {});
+        stream.create(WatchCreateRequest.of(KeyRange.single(Bytes.utf8("none"))));
+        return stream;
+    }
+
+    private static boolean wasRefused(WatchStream stream) {
+        try (stream) {
+            return Stream.generate(stream::poll)
+                    .takeWhile(Objects::nonNull)
+                    .anyMatch(response -> response.cancelReason().contains("outvoted"));
+        }
+    }
+
+    /** Makes each kind of call, as the embedding program and as a client. None of them changes a key. */
+    private void checkRefusals(ServerProcess one, boolean refuses) {
+        Bytes none = Bytes.utf8("none");
+        RangeRequest read =
+                RangeRequest.builder(KeyRange.single(none)).serializable(true).build();
+        for (Services services : List.of(one.services(), one.services().as(Caller.client("", "", "client:1")))) {
+            List<CompletableFuture<?>> calls = List.of(
+                    services.kv().range(read),
+                    services.kv().rangeStream(read),
+                    services.kv().txn(new TxnRequest(List.of(), List.of(read), List.of())),
+                    services.kv().deleteRange(DeleteRangeRequest.of(KeyRange.single(none))),
+                    services.leases().keepAlive(Long.MAX_VALUE),
+                    services.leases().timeToLive(Long.MAX_VALUE, true),
+                    services.leases().revoke(Long.MAX_VALUE),
+                    services.leases().leases(),
+                    services.locks().unlock(none),
+                    services.auth().authenticate("none", "none"),
+                    services.auth().roleList(),
+                    services.auth().roleDelete("none"),
+                    services.health().health(false, Set.of()).thenAccept(failure -> {
+                        throw new IllegalStateException(failure);
+                    }));
+            world.rules().require(wasRefused(watch(services)) == refuses, "only that member refuses watchers", one);
+            for (CompletableFuture<?> call : calls) {
+                boolean refused = call.handle(
+                                (done, failure) -> String.valueOf(failure).contains("outvoted"))
+                        .getNow(false);
+                world.rules().require(refused == refuses, "only that member refuses calls", one, call);
+            }
+        }
+        WatchStream open = refuses ? watchers.remove(one) : null;
+        if (open != null) {
+            world.rules().require(wasRefused(open), "a verdict ends the member's watchers", one);
+            tally.count(Rule.ENDS_WATCHERS);
+        }
+        tally.applies(Rule.REFUSES_CLIENTS, refuses);
+    }
+
     private void checkService() {
+        if (lifted) {
+            running().stream()
+                    .filter(one -> one.member().quarantine().maySend())
+                    .forEach(one -> checkRefusals(one, false));
+        }
         if (isolated && !wrongRunning().isEmpty()) {
             operator.await("an outvoted member hands over its leadership", this::hasGoodLeader);
             for (ServerProcess one : running()) {
@@ -166,6 +239,7 @@ final class OutvotedMembers implements AutoCloseable {
                                 "a verdict stays until the data is replaced",
                                 one,
                                 wrong);
+                checkRefusals(one, !ready);
             }
             tally.count(Rule.NOT_READY);
         }

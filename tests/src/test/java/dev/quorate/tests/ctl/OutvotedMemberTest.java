@@ -4,6 +4,7 @@ package dev.quorate.tests.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.Quorate;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.waiting.Conditions;
@@ -14,7 +15,9 @@ import dev.quorate.tests.harness.CommandLines;
 import dev.quorate.tests.harness.Program;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,6 +71,38 @@ class OutvotedMemberTest extends EmbeddedNodes {
         Conditions.await(
                 "another leader",
                 () -> !List.of(0L, member).contains(odd.status().leader()));
+    }
+
+    @Test
+    void clientsFailOverAndTheRepairWorksWithAuthentication() throws Exception {
+        start(false);
+        String all = odd.url + "," + good.url + "," + third.url;
+        Bytes name = Bytes.utf8("lock");
+        good.member().locks().lock(name, 0).join();
+        var waiting = odd.member().locks().lock(name, 0);
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        try (Quorate remote = Quorate.builder(all).open()) {
+            remote.watch("b", change -> seen.add(change.toString()));
+            succeeds(odd.url, "put a --ignore-value");
+            awaitVerdict();
+            assertThatThrownBy(waiting::join).hasMessageContaining("outvoted");
+            assertThatThrownBy(() -> odd.member().client().get("a")).hasMessageContaining("outvoted");
+            for (int i = 0; i < 4; i++) {
+                succeeds(all, "put b " + i);
+                assertThat(succeeds(all, "get a")).contains("right");
+                seen.take();
+            }
+        }
+        assertThat(run(odd.url, "endpoint health").exitCode()).isOne();
+
+        succeeds(all, "user add root:secret");
+        succeeds(all, "auth enable");
+        String root = " --user root:secret";
+        assertThat(run(odd.url, "get a" + root).err()).contains("outvoted");
+        Conditions.retry(
+                "the advice", () -> run(all, "doctor" + root).out(), out -> out.contains("member remove " + id));
+        Conditions.await(
+                "the removal", () -> run(all, "member remove " + id + root).exitCode() == 0);
     }
 
     @Test
@@ -127,7 +162,7 @@ class OutvotedMemberTest extends EmbeddedNodes {
         assertThat(file).doesNotExist();
         succeeds(odd.url + "," + good.url, "snapshot save --latest " + file);
         assertThat(succeeds(good.url, "export a --snapshot " + file)).contains("right");
-        assertThat(succeeds(odd.url, "export a")).contains("wrong");
+        assertThat(run(odd.url, "export a").err()).contains("outvoted");
         assertThat(run(good.url + "," + third.url, "move-leader " + id).err()).contains("outvoted");
 
         nodes.forEach(Node::stop);
@@ -143,6 +178,7 @@ class OutvotedMemberTest extends EmbeddedNodes {
         succeeds(odd.url, "lift-verdict " + id + dataDir(odd));
         succeeds(odd.url, "lift-verdict " + id + dataDir(odd));
         assertThat(new CommandLines(() -> {}).run(save, work)).startsWith("0 ");
+        assertThat(succeeds(odd.url, "export a --snapshot " + file)).contains("wrong");
         succeeds(odd.url, restore);
         odd.launch().put("after", 1);
         succeeds(odd.url, "snapshot save " + file);
@@ -152,7 +188,11 @@ class OutvotedMemberTest extends EmbeddedNodes {
     void isNotRecoveredDespiteItsNewerLogUntilItsVerdictIsLifted() {
         outvote(true);
         good.stop();
-        Conditions.retry("a later write", () -> odd.put("later", 1), revision -> true);
+        Conditions.await("a later write", () -> run(third.url, "put later 1").exitCode() == 0);
+        Conditions.await(
+                "its entry",
+                () -> odd.status().header().revision()
+                        == third.status().header().revision());
         third.stop();
         Conditions.retry(
                 "the refusal",

@@ -3,6 +3,7 @@ package dev.quorate.keys.v2;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.memory.WatchMemory;
@@ -251,11 +252,13 @@ final class ChangeSearch implements AutoCloseable {
     private void fail(WatchResponse response) {
         RuntimeException cause = response.cancelReason().equals(EtcdError.REQUEST_TOO_MANY_REQUESTS.text())
                 ? EtcdError.REQUEST_TOO_MANY_REQUESTS.exception()
-                : new KeyException(
-                        KeyError.HISTORY_CLEARED,
-                        "the requested history has been cleared [" + response.compactRevision() + "/" + nextRevision
-                                + "]",
-                        response.header().revision());
+                : response.cancelReason().equals(EtcdException.OUTVOTED)
+                        ? EtcdException.outvoted()
+                        : new KeyException(
+                                KeyError.HISTORY_CLEARED,
+                                "the requested history has been cleared [" + response.compactRevision() + "/"
+                                        + nextRevision + "]",
+                                response.header().revision());
         CompletableFuture<Changes> result;
         synchronized (this) {
             failure = cause;

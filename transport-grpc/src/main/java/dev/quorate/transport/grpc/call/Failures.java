@@ -42,7 +42,8 @@ final class Failures {
             throw error;
         }
         if (cause instanceof EtcdException known) {
-            return Status.fromCodeValue(known.code().ordinal()).withDescription(known.getMessage());
+            return Status.fromCodeValue(known.code().ordinal())
+                    .withDescription(known.isOutvoted() ? EtcdException.OUTVOTED_IN_GRPC : known.getMessage());
         } else if (cause instanceof MalformedProtoException) {
             return Status.INTERNAL.withDescription("grpc: error unmarshalling request: " + MALFORMED);
         } else if (cause instanceof StatusRuntimeException known) {

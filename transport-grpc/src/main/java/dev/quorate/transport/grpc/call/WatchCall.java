@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.MalformedProtoException;
 import dev.quorate.api.bytes.ProtoReader;
 import dev.quorate.api.bytes.ProtoWriter;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.memory.Outboxes;
@@ -117,6 +118,9 @@ final class WatchCall extends ServerCall.Listener<Bytes> implements ReplyQueue.R
             flowing = true;
             WatchResponse response = stream.poll();
             if (response == null) {
+                break;
+            } else if (response.cancelReason().equals(EtcdException.OUTVOTED)) {
+                end(Failures.statusOf(EtcdException.outvoted())); // clients reopen a stream, but no canceled watcher
                 break;
             }
             int sizeMax = WatchMessages.sizeMax(response);

@@ -82,7 +82,10 @@ final class WatchResponses implements Responses {
             return;
         }
         WatchResponse response = stream.poll();
-        if (response != null) {
+        if (response != null && response.cancelReason().equals(EtcdException.OUTVOTED)) {
+            requested = null;
+            waiting.completeExceptionally(EtcdException.outvoted());
+        } else if (response != null) {
             requested = null;
             ProtoWriter writer = new ProtoWriter(WatchMessages.sizeMax(response));
             WatchMessages.write(writer, response);
