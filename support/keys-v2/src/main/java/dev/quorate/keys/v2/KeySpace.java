@@ -242,7 +242,8 @@ public final class KeySpace {
                     : updateDirectory(place, null, Bytes.EMPTY, 0, inherited);
         }
         Bytes value = DirectoryTtl.encode(ttlSeconds, leases.nowMillis());
-        CompletableFuture<Boolean> renewed = known.directoryLease() == 0
+        // Without a TTL of its own, the directory has the lease of one above it, which must not be renewed.
+        CompletableFuture<Boolean> renewed = before == null || known.directoryLease() == 0
                 ? CompletableFuture.completedFuture(false)
                 : leases.renew(known.directoryLease());
         return renewed.thenCompose(alive -> {

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -289,6 +290,21 @@ class KeySpaceTest {
             assertThat(watch.next().join().action()).isEqualTo(Action.EXPIRE);
         }
         assertThat(tree(get("/svc"))).containsExactly("/svc/other");
+    }
+
+    @Test
+    @Tag("slow")
+    void aFirstTtlDoesNotRenewTheDirectoryAbove() {
+        keys.set("/outer", directory(1000L)).join();
+        keys.set("/outer/inner/a", text("")).join();
+        long outer = member.leases().leases().join().ids().getFirst();
+        LongSupplier left =
+                () -> member.leases().timeToLive(outer, false).join().ttlSeconds();
+        Conditions.await("a shorter remaining TTL", () -> left.getAsLong() <= 998);
+
+        keys.update("/outer/inner", directory(500L)).join();
+
+        assertThat(left.getAsLong()).isLessThanOrEqualTo(998);
     }
 
     @Test
