@@ -57,7 +57,7 @@ final class V2MigrationCommand {
 
                     --user, --cacert, --cert and --key apply to the new cluster. The user needs read and write
                     permission on the copied prefix, and on the prefix "quorate.migrate-v2", where the command saves
-                    its progress.\
+                    its progress. Directories with a TTL also need it on "_v2" followed by the copied prefix.\
                     """)
                 .flags(
                         Flag.string("data-dir", "", "Path to the data directory"),
