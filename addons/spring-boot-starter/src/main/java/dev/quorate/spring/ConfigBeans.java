@@ -196,7 +196,7 @@ final class ConfigBeans {
                 new Trial("logging", () -> Binder.get(context.getEnvironment()).bind("logging.level", levels)));
         for (String name : concerned) {
             if (!AutoCloseable.class.isAssignableFrom(type(name))) { // or a new instance may open a resource
-                trials.add(new Trial(name, () -> instances.put(name, bound(trialInstance(name), name))));
+                trials.add(new Trial(name, () -> instances.put(name, trialInstance(name))));
             }
         }
         trials.removeIf(trial -> !passes(trial.step));
@@ -207,11 +207,17 @@ final class ConfigBeans {
         return trials;
     }
 
-    /** A factory method may set values on which the validation depends. */
+    /** Calls a factory method, which may have side effects, only if the validation may depend on what it sets. */
     private Object trialInstance(String name) {
-        return factory.getMergedBeanDefinition(name).getFactoryMethodName() == null
-                ? BeanUtils.instantiateClass(type(name))
-                : Objects.requireNonNull(unbound(name));
+        Object plain = BeanUtils.instantiateClass(type(name));
+        try {
+            return bound(plain, name);
+        } catch (BeansException e) {
+            if (factory.getMergedBeanDefinition(name).getFactoryMethodName() == null) {
+                throw e;
+            }
+            return bound(Objects.requireNonNull(unbound(name)), name);
+        }
     }
 
     private Object bound(Object instance, String name) {
@@ -309,11 +315,11 @@ final class ConfigBeans {
         var _ = passes(
                 () -> Binder.get(context.getEnvironment()).bind(prefix(name), Bindable.ofInstance(bean), snapshot));
         undo.add(() -> reinitialize(name, () -> {
-            var _ = reset(name, bean, changed.stream().filter(former::lacks).toList()); // a setter may write elsewhere
+            var _ = reset(name, bean, former.lostSince(next)); // a setter may write elsewhere
             snapshot.restore();
         }));
         reinitialize(name, () -> {
-            if (reset(name, bean, changed.stream().filter(next::lacks).toList())) {
+            if (reset(name, bean, next.lostSince(former))) {
                 deletions.reached(name);
             }
         });

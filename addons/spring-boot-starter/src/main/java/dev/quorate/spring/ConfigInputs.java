@@ -85,7 +85,8 @@ final class ConfigInputs implements BindHandler {
                             .findFirst()
                             .orElse(size));
                     boolean leads = first.computeIfAbsent(list, _ -> source).equals(source);
-                    Object value = property.getValue();
+                    Object raw = property.getValue(); // YAML has numbers and booleans where a key has text
+                    Object value = raw instanceof Number || raw instanceof Boolean ? raw.toString() : raw;
                     values.computeIfAbsent(
                             name, _ -> List.of(value instanceof String text ? resolve(text) : value, leads));
                 }
@@ -126,10 +127,13 @@ final class ConfigInputs implements BindHandler {
                 .collect(Collectors.toSet());
     }
 
-    /** An empty value counts as absent, because the binder skips it for most types. */
-    boolean lacks(ConfigurationPropertyName name) {
-        List<Object> value = values.get(name);
-        return value == null || value.getFirst().equals("");
+    /** Returns the properties that were deleted or emptied. The binder skips an empty value for most types. */
+    List<ConfigurationPropertyName> lostSince(ConfigInputs former) {
+        return difference(former).stream()
+                .filter(former.values::containsKey)
+                .filter(name ->
+                        !values.containsKey(name) || values.get(name).getFirst().equals(""))
+                .toList();
     }
 
     boolean injectsAs(ConfigInputs other) {

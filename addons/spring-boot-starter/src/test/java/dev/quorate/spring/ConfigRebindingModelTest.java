@@ -47,6 +47,7 @@ import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
@@ -355,6 +356,51 @@ class ConfigRebindingModelTest {
             assertThat(((Observed) made.kept).emptied).isFalse();
             assertThat(idle.calls).hasValue(calls);
             assertThat(cloudEvents.getLast()).contains("made.list");
+        }
+    }
+
+    @Test
+    void keepsTheCodesMapEntriesBesideANewEmptyOne() throws Exception {
+        try (var context = start()) {
+            Settings made = context.getBean("made", Settings.class);
+            made.map.put("later", "code");
+            write(context, "made.map.b=");
+            assertThat(made.map).isEqualTo(Map.of("a", "code", "b", "", "later", "code"));
+        }
+    }
+
+    @Test
+    void leavesABeanAloneWhenANumberOfYamlIsStoredAsText() throws Exception {
+        try (var context = start()) {
+            context.getEnvironment()
+                    .getPropertySources()
+                    .addLast(new MapPropertySource("yaml", Map.of("idle.max-length", 10)));
+            Settings idle = context.getBean("idle", Settings.class);
+            int calls = idle.calls.get();
+            write(context, "idle.max-length=10");
+            assertThat(idle.calls).hasValue(calls);
+        }
+    }
+
+    static final class Registry {
+        final List<Settings> registered = new CopyOnWriteArrayList<>();
+
+        @Bean
+        @ConfigurationProperties("listed")
+        Settings listed() {
+            registered.add(new Settings());
+            return registered.getLast();
+        }
+    }
+
+    @Test
+    void doesNotRepeatAFactoryMethodForAValidValue() throws Exception {
+        try (var context = start(Registry.class)) {
+            write(context, "listed.text=first");
+            write(context, "listed.text=second");
+            Settings listed = context.getBean("listed", Settings.class);
+            assertThat(listed.text).isEqualTo("second");
+            assertThat(context.getBean(Registry.class).registered).containsExactly(listed);
         }
     }
 
