@@ -13,6 +13,7 @@ public enum OwnDefault {
     CONSOLE,
     REJECT_SETTINGS_BESIDE_FILE,
     REJECT_FORGOTTEN_STORE,
+    REJECT_NEAR_MISS,
     BUMP_RESTORED_REVISION,
     IDS_FROM_SNAPSHOT,
     SAVE_LATEST_SNAPSHOT,
@@ -22,6 +23,7 @@ public enum OwnDefault {
     STOP_PROGRAM_WITHOUT_LOCK,
     REJECT_SURPLUS_ARGUMENTS,
     REJECT_EMPTY_PASSWORD,
+    REJECT_TLS_FILES_FOR_HTTP,
     OVERRIDE_ENDPOINTS_VARIABLE;
 
     /** Returns whether the program of this name, such as {@code quoratectl} or {@code etcd}, has this default. */

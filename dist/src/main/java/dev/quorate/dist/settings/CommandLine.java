@@ -79,7 +79,9 @@ public final class CommandLine {
         }
         Setting<?> flag = flags.find(name);
         if (flag == null || flag.isKeyOnly()) {
-            throw invalid("flag provided but not defined: -" + name + flags.adviceFor(name), "unknown flag: --" + name);
+            throw invalid(
+                    "flag provided but not defined: -" + name + flags.adviceFor(name, false),
+                    "unknown flag: --" + name);
         }
         boolean bool = flag.type() == Setting.Type.BOOL;
         boolean bare = bool || flag.effect() == Setting.Effect.IGNORED;

@@ -35,8 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SettingsTest {
     private final Declarations flags = Settings.declared();
 
-    private Settings of(Map<String, String> line, Map<String, String> environment) {
-        return new Settings(flags, line, environment);
+    static Settings of(Map<String, String> line, Map<String, String> environment) {
+        return new Settings(Settings.declared(), line, environment);
     }
 
     @Test
@@ -99,7 +99,7 @@ class SettingsTest {
                         .warnings())
                 .singleElement()
                 .asString()
-                .endsWith("; use --feature-gates=StopGRPCServiceOnDefrag=true");
+                .endsWith("; add StopGRPCServiceOnDefrag=true to the key feature-gates");
     }
 
     @ParameterizedTest
@@ -154,7 +154,7 @@ class SettingsTest {
                 .hasMessageContainingAll("do not apply", "--wal-dir", "--initial-cluster-state");
     }
 
-    private static void assertWarns(Settings settings, String... parts) {
+    static void assertWarns(Settings settings, String... parts) {
         settings.member();
         assertThat(settings.warnings())
                 .singleElement()
@@ -178,7 +178,7 @@ class SettingsTest {
         asEtcd(check);
     }
 
-    private static void asEtcd(Runnable test) {
+    static void asEtcd(Runnable test) {
         System.setProperty("quorate.program", "etcd");
         try {
             test.run();
@@ -197,11 +197,12 @@ class SettingsTest {
     })
     void namesTheLogIfADatabaseVariableIsIgnored(String name, String value, String reason, @TempDir Path folder)
             throws IOException {
-        String file =
-                Files.writeString(folder.resolve("c.yaml"), "max-txn-ops: 5").toString();
+        Files.createDirectory(folder.resolve("member"));
+        String file = Files.writeString(folder.resolve("c.yaml"), "data-dir: " + folder)
+                .toString();
         for (String end : List.of("", "\r")) {
             Map<String, String> environment = Map.of(name, value + end);
-            assertWarns(of(Map.of(), environment), name, reason, "the log is in Raft");
+            assertWarns(of(Map.of("data-dir", folder.toString()), environment), name, reason, "the log is in Raft");
             assertWarns(of(Map.of("config-file", file), environment), name, reason, "the log is in Raft");
         }
     }
@@ -282,7 +283,38 @@ class SettingsTest {
 
     @Test
     void namesTheLogIfTheDatabaseUrlInAFileHasNoValue(@TempDir Path folder) throws IOException {
-        assertWarns(ofFile(folder, "max-txn-ops: 5\ndatabase-url:\n"), "line 2", "empty", "the log is in Raft");
+        String text = "data-dir: " + folder + "\ndatabase-url:\n";
+        assertThatThrownBy(ofFile(folder, text)::member).hasMessageContainingAll("line 2", "empty", "a new store");
+        Files.createDirectory(folder.resolve("member"));
+        assertWarns(ofFile(folder, text), "line 2", "empty", "the log is in Raft");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        ETCD_LOG_LEVEL                 | info                 | name: a                            | true
+        ETCD_AUTO_TLS                  | false                | name: a                            | true
+        ETCD_PRE_VOTE                  | True                 | pre-vote: true                     | true
+        ETCD_DATA_DIR                  | ./data/              | data-dir: data                     | true
+        ETCD_DATA_DIR                  | a.etcd               | name: a                            | true
+        ETCD_GRPC_KEEPALIVE_TIMEOUT    | 5s                   | grpc-keepalive-timeout: 5000000000 | true
+        ETCD_AUTO_COMPACTION_RETENTION | 1                    | auto-compaction-retention: 1h      | true
+        ETCD_FEATURE_GATES             | LeaseCheckpoint=false | name: a                           | true
+        ETCD_FEATURE_GATES             | LeaseCheckpoint=true | name: a                            | false
+        ETCD_LOG_LEVEL                 | info                 | log-level: debug                   | false
+        ETCD_PRE_VOTE                  | maybe                | name: a                            | false
+        ETCD_DATA_DIR                  | default.etcd         | name: a                            | false
+        ETCD_MAX_LEARNERS              | 1                    | autopilot: true                    | false
+        ETCD_AUTO_COMPACTION_RETENTION | 0                    | autopilot: true                    | false
+        """)
+    void acceptsAVariableBesideAFileIfItChangesNothing(
+            String variable, String value, String text, boolean accepted, @TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("c.yaml"), text);
+        Settings settings = of(Map.of("config-file", file.toString()), Map.of(variable, value));
+        if (accepted) {
+            assertThatCode(settings::member).doesNotThrowAnyException();
+        } else {
+            assertThatThrownBy(settings::member).hasMessageContainingAll("would be ignored", variable);
+        }
     }
 
     @Test
@@ -308,7 +340,7 @@ class SettingsTest {
                 .isEqualTo("false");
     }
 
-    private Settings ofFile(Path folder, String text) throws IOException {
+    static Settings ofFile(Path folder, String text) throws IOException {
         Path file = Files.writeString(folder.resolve("c.yaml"), text);
         return of(Map.of("config-file", file.toString()), Map.of());
     }
@@ -420,6 +452,8 @@ class SettingsTest {
     @CsvSource(delimiter = '|', textBlock = """
         peer   | peer-client-cert-auth: false                        | ; use peer-transport-security.client-cert-auth
         peer   | peer-client-cert-auth: true, client-cert-auth: true | ; use peer-transport-security.client-cert-auth
+        peer   | peer-client-cert-auth: true, trusted-ca-file: a     | ; use peer-transport-security.client-cert-auth
+        peer   | peer-auto-tls: true, cert-file: a                   | ; use peer-transport-security.auto-tls
         client | CA-File: a, trusted-ca-file: b                      | ; use client-transport-security.trusted-ca-file
         client | crl-file: ""                                        | (line 1) is ignored
         client | names: []                                           | (line 1) is ignored
@@ -445,6 +479,15 @@ class SettingsTest {
         assertThatThrownBy(() -> ofFile(folder, side + "-transport-security: {" + keys + "}"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining(advice);
+    }
+
+    @Test
+    void rejectsAMisplacedDemandForCertificatesIfThePeerUrlsLackTls(@TempDir Path folder) {
+        assertThatThrownBy(() -> ofFile(folder, """
+                        listen-peer-urls: http://127.0.0.1:2380
+                        peer-transport-security: {peer-client-cert-auth: true, trusted-ca-file: a}
+                        """))
+                .hasMessageContaining("use peer-transport-security.client-cert-auth");
     }
 
     @Test

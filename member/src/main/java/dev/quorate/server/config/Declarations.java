@@ -92,18 +92,22 @@ public final class Declarations {
     /**
      * Returns the end of a message about an unknown flag. It names the successor of an experimental flag of etcd 3.5 or
      * 3.6, and is empty for other flags.
+     *
+     * @param inFile whether to name a key, since a configuration file excludes flags
      */
-    public String adviceFor(String unknown) {
+    public String adviceFor(String unknown, boolean inFile) {
         if (!unknown.startsWith("experimental-")) {
             return "";
         }
         String name = unknown.substring("experimental-".length()).replace("catch-up", "catchup");
         for (FeatureGate gate : FeatureGate.values()) {
             if (gate.text().equalsIgnoreCase(name.replaceAll("^enable-|-enabled$|-", ""))) {
-                return "; use --feature-gates=" + gate.text() + "=true";
+                String on = gate.text() + "=true";
+                return inFile ? "; add " + on + " to the key feature-gates" : "; use --feature-gates=" + on;
             }
         }
-        return settings.containsKey(name) ? "; use --" + name : "";
+        Setting<?> successor = settings.get(name);
+        return successor == null ? "" : inFile ? "; use the key " + successor.key() : "; use --" + name;
     }
 
     /** Returns warnings about the given values, by name, that are deprecated or have no effect. */

@@ -4,6 +4,7 @@ package dev.quorate.server.config.text;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.api.text.ReadLimit;
 import dev.quorate.api.text.SecretFlags;
+import dev.quorate.api.url.MemberUrl;
 import dev.quorate.server.config.Declarations;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InvalidSettingException;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the declared settings in a configuration file. The case of keys is ignored, as in etcd. */
 @API(status = API.Status.INTERNAL)
@@ -38,8 +40,10 @@ public final class FileSettings {
     private final Map<String, Object> unknownSecurityKeys = new LinkedHashMap<>();
     private final Declarations declared;
     private final List<String> warnings;
+    private final NearMisses misses;
 
-    private FileSettings(Declarations declared, List<String> warnings) {
+    private FileSettings(Declarations declared, List<String> warnings, NearMisses misses) {
+        this.misses = misses;
         this.declared = declared;
         this.warnings = warnings;
         for (Setting<?> setting : declared.all()) {
@@ -55,8 +59,8 @@ public final class FileSettings {
      * @return checked values by the name of their setting, written as in flags
      * @throws InvalidSettingException if the file cannot be read, or a value is malformed
      */
-    public static Map<String, String> read(Declarations declared, Path file, List<String> warnings) {
-        FileSettings found = new FileSettings(declared, warnings);
+    public static Map<String, String> read(Declarations declared, Path file, List<String> warnings, NearMisses misses) {
+        FileSettings found = new FileSettings(declared, warnings, misses);
         Map<String, Object> entries = found.parse(file);
         if (entries.isEmpty()) {
             warnings.add("the configuration file " + file + " has no settings; all have their default values");
@@ -64,8 +68,9 @@ public final class FileSettings {
         found.addTree("", entries);
         found.unknownSecurityKeys.forEach(found::ignoreIfHarmless);
         if (found.lines.containsKey(DATABASE_URL) && !found.values.containsKey(DATABASE_URL)) {
-            warnings.add(DATABASE_URL + " in the configuration file" + found.place(DATABASE_URL)
-                    + " is ignored because it is empty; without a database, the log is in Raft");
+            String source = DATABASE_URL + " in the configuration file" + found.place(DATABASE_URL);
+            misses.addEmptyDatabaseUrl(source);
+            warnings.add(source + " is ignored because it is empty; without a database, the log is in Raft");
         }
         return found.values;
     }
@@ -110,7 +115,10 @@ public final class FileSettings {
             } else if (SECURITY_SECTIONS.contains(key.toLowerCase(Locale.ROOT))) {
                 throw new InvalidSettingException(key + " in the configuration file must be a section");
             } else { // etcd ignores it, so files with keys of other versions must start
-                warnings.add(unknown(key) + " is ignored" + declared.adviceFor(key));
+                warnings.add(unknown(key) + " is ignored" + declared.adviceFor(key, true));
+                if (!NOTHING.contains(value)) {
+                    misses.add(key, "the " + unknown(key), "");
+                }
             }
         });
     }
@@ -123,19 +131,33 @@ public final class FileSettings {
                                 one.group().startsWith("TLS") && one.name().equalsIgnoreCase(name));
     }
 
-    /** Warns of an unknown key of a security section if it asks for nothing, or its successor is in use. */
+    /** Warns of an unknown key of a security section if it asks for nothing, or for what is in force anyway. */
     private void ignoreIfHarmless(String key, Object value) {
         String lower = key.toLowerCase(Locale.ROOT);
         String section = lower.startsWith("peer") ? "peer-transport-security." : "client-transport-security.";
         String name = lower.substring(lower.indexOf('.') + 1).replaceFirst("^peer-", "");
         Setting<?> successor = byKey.get(section + (name.equals("ca-file") ? "trusted-ca-file" : name));
-        boolean replaced =
-                successor != null && !Set.of("", "false").contains(values.getOrDefault(successor.name(), ""));
+        boolean replaced = isOn(successor)
+                || (name.equals("auto-tls") && isOn(byKey.get(section + "cert-file")))
+                || (name.equals("client-cert-auth") && demandsCertificates(section));
         String advice = successor != null ? "; use " + successor.key() : "; the keys are " + keysOf(section);
         if (!replaced && !NOTHING.contains(value)) {
             throw new InvalidSettingException(unknown(key) + advice);
         }
         warnings.add(unknown(key) + " is ignored" + (successor == null ? "" : advice));
+    }
+
+    private boolean isOn(@Nullable Setting<?> setting) {
+        return setting != null && !Set.of("", "false").contains(values.getOrDefault(setting.name(), ""));
+    }
+
+    /** A CA file demands certificates on URLs with TLS. Without those, the startup rejects it only for clients. */
+    private boolean demandsCertificates(String section) {
+        List<String> peers = isOn(Flags.LISTEN_PEER_URLS) ? Flags.LISTEN_PEER_URLS.valueIn(values) : List.of();
+        return isOn(byKey.get(section + "trusted-ca-file"))
+                && (!section.startsWith("peer")
+                        || peers.isEmpty()
+                        || peers.stream().anyMatch(url -> MemberUrl.parse(url).isSecure()));
     }
 
     private String keysOf(String section) {

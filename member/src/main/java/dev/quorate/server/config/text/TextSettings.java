@@ -40,8 +40,10 @@ import org.apiguardian.api.API;
 public final class TextSettings {
     private final Map<String, String> values;
     private final List<String> warnings;
+    private final NearMisses misses;
 
-    private TextSettings(Map<String, String> values, List<String> warnings) {
+    private TextSettings(Map<String, String> values, List<String> warnings, NearMisses misses) {
+        this.misses = misses;
         this.values = Map.copyOf(values);
         this.warnings = List.copyOf(warnings);
     }
@@ -62,7 +64,7 @@ public final class TextSettings {
             }
             setting.check(value, name);
         });
-        return new TextSettings(values, List.of());
+        return new TextSettings(values, List.of(), new NearMisses());
     }
 
     /**
@@ -73,7 +75,14 @@ public final class TextSettings {
      */
     public static TextSettings read(Path file) {
         List<String> warnings = new ArrayList<>();
-        return new TextSettings(FileSettings.read(Flags.declared(), file, warnings), warnings);
+        NearMisses misses = new NearMisses();
+        return new TextSettings(FileSettings.read(Flags.declared(), file, warnings, misses), warnings, misses);
+    }
+
+    /** Applies {@link NearMisses#check} to the complete configuration of a member. */
+    @API(status = API.Status.INTERNAL)
+    public void checkNearMisses(MemberConfig config, boolean hasStore) {
+        misses.check(name -> isSetting(name) && !config.isSet(Flags.declared().get(name)), hasStore);
     }
 
     /** Returns whether a member has a setting with this name. */
