@@ -57,7 +57,7 @@ public final class DoctorCommand {
         if (arguments.count() > 0) {
             throw ExitException.badArguments("doctor takes no arguments; name the members with --endpoints");
         }
-        Session session = Session.of(arguments, console);
+        Session session = Session.of(arguments, console, /* forMetricsPorts= */ true);
         boolean json = session.display().format() == Display.Format.JSON;
         if (!json && session.display().format() != Display.Format.SIMPLE) {
             throw new ExitException(ExitException.BAD_FEATURE, "doctor has only the output formats simple and json");

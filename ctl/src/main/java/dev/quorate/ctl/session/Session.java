@@ -3,6 +3,7 @@ package dev.quorate.ctl.session;
 
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
+import dev.quorate.api.platform.OwnDefault;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.client.RemoteSettings;
 import dev.quorate.connect.HttpCaller;
@@ -47,10 +48,32 @@ public final class Session {
      * @throws ExitException if a setting is invalid
      */
     public static Session of(Arguments arguments, Console console) {
+        return of(arguments, console, false);
+    }
+
+    /** Reads the settings. For metrics ports, an {@code http} endpoint ignores the TLS files of the environment. */
+    public static Session of(Arguments arguments, Console console, boolean forMetricsPorts) {
         Arguments merged = GlobalFlags.withEnvironment(arguments, console);
+        rejectUnusedTlsFiles(forMetricsPorts ? arguments : merged, "", merged.texts("endpoints"));
         ClientSettings settings = SettingsReader.read(merged, console);
         Display display = Display.of(console.out(), console.err(), merged.text("write-out"), merged.bool("hex"));
         return new Session(console, merged, settings, display);
+    }
+
+    /** Rejects TLS files, whose flags begin with a prefix, beside an endpoint that would be reached in plain text. */
+    public static void rejectUnusedTlsFiles(Arguments arguments, String prefix, List<String> endpoints) {
+        String plain = endpoints.stream()
+                .filter(url -> url.strip().startsWith("http://"))
+                .findFirst()
+                .orElse(null);
+        for (String flag : List.of(prefix + "cacert", prefix + "cert", prefix + "key")) {
+            if (plain != null
+                    && !arguments.text(flag).isEmpty()
+                    && OwnDefault.REJECT_TLS_FILES_FOR_HTTP.appliesTo(arguments.program())) {
+                throw ExitException.badArguments("--" + flag + " has no effect on " + plain + ": use https://, or, to"
+                        + " connect without TLS, remove the flags and environment variables that name TLS files");
+            }
+        }
     }
 
     /** Returns the output. */

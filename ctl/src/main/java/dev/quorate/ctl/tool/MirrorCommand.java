@@ -90,6 +90,7 @@ final class MirrorCommand {
     }
 
     private static ClientSettings targetSettings(Arguments arguments, Session session, Console console) {
+        Session.rejectUnusedTlsFiles(arguments, "dest-", List.of(arguments.text(0)));
         ClientSettings settings = session.settings();
         Certificates tls = new Certificates(
                 arguments.text("dest-cert"),
