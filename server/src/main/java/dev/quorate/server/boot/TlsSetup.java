@@ -18,6 +18,7 @@ import dev.quorate.member.problem.check.PeerUrlCheck;
 import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.config.Setting;
 import dev.quorate.server.datadir.DataDir;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -72,14 +74,11 @@ final class TlsSetup {
         Tls tls = settings == null
                 ? null
                 : load(settings.withRules(settings.rules().withClientAddress(false)), "client");
-        TlsSettings given = config.tls(Flags.CLIENT_TLS);
-        if (given.rules().clientsRequired()) {
-            requireVerification(given, "--client-cert-auth", "", urls);
-        } else if (!given.files().trustedCaFile().isEmpty()
-                && (urls.stream().anyMatch(TlsSetup::isSecure)
-                        || config.get(Flags.LISTEN_METRICS_URLS).stream().noneMatch(TlsSetup::isSecure))) {
-            requireVerification(given, "--trusted-ca-file", "", urls);
-        }
+        requireVerification(
+                Flags.CLIENT_TLS,
+                urls,
+                urls.stream().anyMatch(TlsSetup::isSecure)
+                        || config.get(Flags.LISTEN_METRICS_URLS).stream().noneMatch(TlsSetup::isSecure));
         if (tls != null && urls.stream().anyMatch(TlsSetup::isSecure)) {
             uses.put("client", List.of(tls.server()));
         }
@@ -87,29 +86,44 @@ final class TlsSetup {
     }
 
     /**
-     * Rejects a demand for client certificates that would not keep anyone out. An {@code http} URL beside an
-     * {@code https} URL is a deliberate choice.
+     * Rejects a demand for client certificates, or an allow list, that would not keep anyone out. An {@code http} URL
+     * beside an {@code https} URL is a deliberate choice.
      *
-     * @param side the prefix of the flags
+     * @param caDemands false if the CA file has another use: for metrics ports, or for connections to peers
      */
-    private static void requireVerification(TlsSettings given, String flag, String side, List<String> urls) {
+    private void requireVerification(Flags.TlsSide tls, List<String> urls, boolean caDemands) {
+        TlsSettings given = config.tls(tls);
+        List<String> demands = Stream.<Setting<?>>of(
+                        tls.clientCertAuth, tls.allowedCn, tls.allowedHostname, tls.trustedCaFile)
+                .filter(flag -> !config.get(flag).equals(flag.defaultValue()))
+                .filter(flag -> caDemands || !flag.equals(tls.trustedCaFile))
+                .map(flag -> (flag.isKeyOnly() ? "" : "--") + flag.name())
+                .toList();
+        String side = tls.equals(Flags.PEER_TLS) ? "peer-" : "";
         String problem = "";
+        String remedy = "";
         if (urls.stream().noneMatch(TlsSetup::isSecure)) {
-            problem = "no URL in --listen-" + (side.isEmpty() ? "client-" : side) + "urls has TLS: use https there"
-                    + " and in the advertised URLs";
+            problem = "no URL in --listen-" + (side.isEmpty() ? "client-" : side) + "urls has TLS";
+            remedy = "use https there and in the advertised URLs";
         } else if (given.files().isEmpty()) {
-            problem = "--" + side + "auto-tls verifies none: set --" + side + "cert-file, --" + side + "key-file and --"
-                    + side + "trusted-ca-file";
+            problem = "--" + side + "auto-tls verifies none";
+            remedy = "set --" + side + "cert-file, --" + side + "key-file and --" + side + "trusted-ca-file";
         } else if (given.files().trustedCaFile().isEmpty()) {
-            problem = "those of every public CA would be accepted: set --" + side + "trusted-ca-file";
+            problem = given.rules().clientsRequired()
+                    ? "those of every public CA would be accepted"
+                    : "none is requested";
+            remedy = "set --" + side + "trusted-ca-file";
         }
-        if (!urls.isEmpty() && !problem.isEmpty()) {
-            boolean both = given.rules().clientsRequired()
-                    && !given.files().trustedCaFile().isEmpty();
-            throw new BootException(flag + " requires client certificates, but " + problem
-                    + ". To accept connections without a certificate, remove " + flag
-                    + (both ? " and --" + side + "trusted-ca-file" : ""));
+        if (urls.isEmpty() || demands.isEmpty() || problem.isEmpty()) {
+            return;
         }
+        String remove = "remove " + String.join(" and ", demands);
+        throw new BootException(demands.getFirst() + " requires client certificates, but " + problem
+                + (!side.isEmpty() && DataDir.holdsMember(config.get(Flags.DATA_DIR))
+                        ? ". This member has data, so first " + remove + ". Then follow \"Add mTLS to a running"
+                                + " cluster\" in docs/operators/tls.md: other steps can end the quorum, and a new peer"
+                                + " URL needs \"quoratectl member update\" before the restart"
+                        : ": " + remedy + ". To accept connections without a certificate, " + remove));
     }
 
     /** Rejects cipher suites that etcd's HTTP/2 library rejects at start-up. */
@@ -151,13 +165,8 @@ final class TlsSetup {
                         + ": KeyFile and CertFile are not presented");
             }
         }
-        TlsSettings given = config.tls(Flags.PEER_TLS);
-        if (given.rules().clientsRequired()) {
-            requireVerification(given, "--peer-client-cert-auth", "peer-", config.get(Flags.LISTEN_PEER_URLS));
-        } else if (!given.files().trustedCaFile().isEmpty()
-                && config.get(Flags.LISTEN_PEER_URLS).stream().anyMatch(TlsSetup::isSecure)) {
-            requireVerification(given, "--peer-trusted-ca-file", "peer-", config.get(Flags.LISTEN_PEER_URLS));
-        }
+        List<String> urls = config.get(Flags.LISTEN_PEER_URLS);
+        requireVerification(Flags.PEER_TLS, urls, urls.stream().anyMatch(TlsSetup::isSecure));
         if (settings == null) {
             return null;
         }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A forgotten or incomplete setting loses and exposes nothing. */
 @Tag("slow")
@@ -130,6 +131,10 @@ class SafeStartupTest extends EmbeddedNodes {
         https | peer-client-cert-auth=true peer-auto-tls=true                                | --peer-auto-tls verifies none
         https | peer-auto-tls=true peer-trusted-ca-file                                      | --peer-auto-tls verifies none
         http  | client-cert-auth=true cert-file key-file trusted-ca-file                     | remove --client-cert-auth and --trusted-ca-file
+        https | client-cert-allowed-hostname cert-file key-file                              | remove --client-cert-allowed-hostname
+        https | client-transport-security.allowed-cn auto-tls=true                           | remove client-transport-security.allowed-cn
+        https | peer-cert-allowed-cn peer-cert-file peer-key-file                            | set --peer-trusted-ca-file
+        http  | peer-cert-allowed-hostname peer-cert-file peer-key-file peer-trusted-ca-file | no URL in --listen-peer-urls
         """)
     void rejectsClientCertificatesThatKeepNobodyOut(String scheme, String flags, String advice) {
         TestAuthority authority = TestAuthority.create(work, "ca");
@@ -146,6 +151,56 @@ class SafeStartupTest extends EmbeddedNodes {
                 (_, url) -> String.valueOf(url).replace("http", scheme));
 
         assertThatThrownBy(() -> node.launch().member()).hasMessageContaining(advice);
+    }
+
+    @Test
+    void theAdviceForIneffectivePeerMtlsKeepsTheQuorum() {
+        TestAuthority authority = TestAuthority.create(work, "ca");
+        TestCertificate own =
+                authority.issue("own", CertificateSpec.named("own").addresses("127.0.0.1"));
+        String[] files = {
+            "peer-cert-file=" + own.cert(),
+            "peer-key-file=" + own.key(),
+            "peer-trusted-ca-file=" + authority.write("ca.crt")
+        };
+        Node first = new Node(files);
+        cluster(first, new Node(files), new Node(files));
+        first.put("key", 1);
+
+        first.stop();
+        first.settings.put("peer-client-cert-auth", "true");
+        assertThatThrownBy(() -> first.launch().member())
+                .hasMessageContainingAll("first remove --peer-client-cert-auth.", "member update")
+                .hasMessageNotContaining("use https");
+        first.stop();
+        first.settings.remove("peer-client-cert-auth");
+        first.launch();
+
+        for (Node node : nodes) {
+            String url = node.peerUrl.replace("http", "https");
+            String id = Long.toHexString(node.status().header().memberId());
+            succeeds(node, "member update " + id + " --peer-urls=" + url);
+            node.stop();
+            node.settings.putAll(Map.of(
+                    "listen-peer-urls", url, "initial-advertise-peer-urls", url, "peer-client-cert-auth", "true"));
+            node.launch().member();
+            succeeds(node, "put moved " + node.name);
+        }
+        assertThat(ctl(first, "get key --print-value-only").out()).isEqualTo("v\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "put key value --cacert=ca.crt",
+                "put key value --cert=own.crt --key=own.key",
+                "doctor --cacert=ca.crt",
+                "make-mirror --endpoints=127.0.0.1:1 --dest-cacert=ca.crt http://127.0.0.1:1"
+            })
+    void theCliRejectsTlsFilesForAPlainEndpoint(String line) {
+        Program run = new InProcessCtl("http://127.0.0.1:1").run(line, "");
+        assertThat(run.exitCode()).isNotZero();
+        assertThat(run.err()).contains("no effect on http://127.0.0.1:1");
     }
 
     @Test
