@@ -21,19 +21,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** Runs the command and the probes of the pod that kubeadm creates for etcd. */
+/** Starts the settings that installers write for etcd, and runs the probes of the pod that kubeadm creates. */
 @EnabledOnOs(OS.LINUX)
 @Tag("extended")
-class KubeadmManifestIT {
+class InstallerSettingsIT {
     private static final String NODE = "127.0.0.2";
     private static final int TIMEOUT_MILLIS = 15_000;
 
@@ -41,6 +44,7 @@ class KubeadmManifestIT {
     Path work;
 
     private int clientPort;
+    private int peerPort;
     private int metricsPort;
     private Map<?, ?> container;
     private TestCertificate apiServer;
@@ -58,17 +62,21 @@ class KubeadmManifestIT {
         }
         apiServer = authority.issue("apiserver-etcd-client", CertificateSpec.named("kube-apiserver-etcd-client"));
         clientPort = Ports.next();
+        peerPort = Ports.next();
         metricsPort = Ports.next();
-        try (InputStream manifest = Objects.requireNonNull(getClass().getResourceAsStream("kubeadm-etcd.yaml"))) {
-            String text = new String(manifest.readAllBytes(), StandardCharsets.UTF_8)
-                    .replace("/etc/kubernetes/pki/etcd", pki.toString())
+        Map<?, ?> pod = (Map<?, ?>) new Load(LoadSettings.builder().build()).loadFromString(read("kubeadm-etcd.yaml"));
+        container = (Map<?, ?>) list(section(pod, "spec"), "containers").get(0);
+    }
+
+    private String read(String resource) throws IOException {
+        try (InputStream text = Objects.requireNonNull(getClass().getResourceAsStream(resource))) {
+            return new String(text.readAllBytes(), StandardCharsets.UTF_8)
+                    .replace("/etc/kubernetes/pki/etcd", work.resolve("pki").toString())
                     .replace("/var/lib/etcd", work.resolve("data").toString())
                     .replace(":2379", ":" + clientPort)
-                    .replace(":2380", ":" + Ports.next())
+                    .replace(":2380", ":" + peerPort)
                     .replace(":2381", ":" + metricsPort)
                     .replace("port: 2381", "port: " + metricsPort);
-            Map<?, ?> pod = (Map<?, ?>) new Load(LoadSettings.builder().build()).loadFromString(text);
-            container = (Map<?, ?>) list(section(pod, "spec"), "containers").get(0);
         }
     }
 
@@ -103,7 +111,6 @@ class KubeadmManifestIT {
 
     @Test
     void servesTheProbesAndTheApiServer() throws IOException, InterruptedException {
-        String etcdctl = TestPrograms.etcdProgramOrSkip("etcdctl").toString();
         try (ServerProcess server =
                 ServerProcess.launch(new ProcessBuilder(command(TestPrograms.quorate())), work, clientPort)) {
             for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
@@ -111,17 +118,49 @@ class KubeadmManifestIT {
             }
             assertThat(get("127.0.0.1:" + metricsPort + "/metrics")).isEqualTo(200);
             for (String host : List.of("127.0.0.1", NODE)) {
-                Program put = Program.run(List.of(
-                        etcdctl,
-                        "--endpoints=https://" + host + ":" + clientPort,
-                        "--cacert=" + work.resolve("pki/ca.crt"),
-                        "--cert=" + apiServer.cert(),
-                        "--key=" + apiServer.key(),
-                        "put",
-                        "/registry/a",
-                        "b"));
-                assertThat(put.out()).as(put.err()).isEqualTo("OK\n");
+                assertWrites("https://" + host);
             }
+            server.stop();
+        }
+    }
+
+    private void assertWrites(String host) throws IOException, InterruptedException {
+        Program put = Program.run(List.of(
+                TestPrograms.etcdProgramOrSkip("etcdctl").toString(),
+                "--endpoints=" + host + ":" + clientPort,
+                "--cacert=" + work.resolve("pki/ca.crt"),
+                "--cert=" + apiServer.cert(),
+                "--key=" + apiServer.key(),
+                "put",
+                "/registry/a",
+                "b"));
+        assertThat(put.out()).as(put.err()).isEqualTo("OK\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https, kubespray.env,",
+        "https, , pigsty.yaml",
+        "https, , rke2.yaml",
+        "http, bitnami.env,",
+        "http, bitnami.env, bitnami.yaml"
+    })
+    void servesWithTheSettingsOfOtherInstallers(String scheme, @Nullable String variables, @Nullable String file)
+            throws IOException, InterruptedException {
+        ProcessBuilder command = new ProcessBuilder(TestPrograms.quorate().toString()).directory(work.toFile());
+        if (variables != null) {
+            read(variables)
+                    .lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .map(line -> line.split("=", 2))
+                    .forEach(variable -> command.environment().put(variable[0], variable[1]));
+        }
+        if (file != null) {
+            command.command().add("--config-file=" + Files.writeString(work.resolve(file), read(file)));
+        }
+        try (ServerProcess server = ServerProcess.launch(command, work, clientPort)) {
+            assertWrites(scheme + "://127.0.0.1");
+            assertThat(work.resolve("data/member")).isDirectory();
             server.stop();
         }
     }
