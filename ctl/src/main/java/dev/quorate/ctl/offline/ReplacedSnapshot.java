@@ -23,9 +23,7 @@ public final class ReplacedSnapshot {
 
     /** Returns why the file must be kept; empty if it is missing or empty, or if the snapshot continues it. */
     public static Optional<String> reasonToKeep(Path file, Path snapshot) throws IOException {
-        if (!Files.isRegularFile(file)) {
-            return Files.exists(file) ? Optional.of("it is not a regular file") : Optional.empty();
-        } else if (Files.size(file) == 0) {
+        if (!Files.exists(file) || Files.size(file) == 0) {
             return Optional.empty();
         }
         try (SnapshotKeys former = open(file);
