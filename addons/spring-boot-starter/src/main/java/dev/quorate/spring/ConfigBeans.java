@@ -95,7 +95,7 @@ final class ConfigBeans {
             }
         } catch (RuntimeException e) {
             show(former, new ArrayList<>());
-            copied.forEach(name -> undo.add(() -> reinitialize(name, () -> {})));
+            copied.forEach(name -> undo.add(() -> reinitialize(name, Set.of(), () -> {})));
             undo.forEach(step -> guarded(
                     "A bean fails with the former configuration too. If it cannot be initialized"
                             + " twice, add it to spring.cloud.refresh.never-refreshable",
@@ -314,11 +314,11 @@ final class ConfigBeans {
         ConfigSnapshot snapshot = new ConfigSnapshot(changed);
         var _ = passes(
                 () -> Binder.get(context.getEnvironment()).bind(prefix(name), Bindable.ofInstance(bean), snapshot));
-        undo.add(() -> reinitialize(name, () -> {
+        undo.add(() -> reinitialize(name, changed, () -> {
             var _ = reset(name, bean, former.lostSince(next)); // a setter may write elsewhere
             snapshot.restore();
         }));
-        reinitialize(name, () -> {
+        reinitialize(name, changed, () -> {
             if (reset(name, bean, next.lostSince(former))) {
                 deletions.reached(name);
             }
@@ -326,13 +326,13 @@ final class ConfigBeans {
     }
 
     /** Destroys a singleton while its fields hold what it has opened, resets values, and binds and initializes it. */
-    private void reinitialize(String name, Runnable reset) {
+    private void reinitialize(String name, Set<ConfigurationPropertyName> changed, Runnable reset) {
         Object bean = binding.singleton(name);
         if (bean != null) {
             factory.destroyBean(bean);
             reset.run();
             factory.autowireBean(bean);
-            binding.initialize(bean, name);
+            binding.initialize(bean, name, changed);
         }
     }
 

@@ -100,6 +100,15 @@ final class ConfigDeletions {
     /** Returns whether the live object now has the template's value at the path, or has no such property. */
     private static boolean copy(Object template, Object live, ConfigurationPropertyName path) {
         if (live instanceof Map<?, ?> map && map.keySet().stream().anyMatch(key -> isKeyOf(key, path))) {
+            Object nested = path.getNumberOfElements() > 1 ? entry(map, path) : null;
+            Object wanted = nested == null ? null : entry((Map<?, ?>) template, path);
+            if (nested != null
+                    && wanted != null
+                    && nested.getClass() == wanted.getClass()
+                    && isBoundInPlace(nested.getClass())
+                    && copy(wanted, nested, path.subName(1))) {
+                return true;
+            }
             Map<Object, Object> entries = new LinkedHashMap<>((Map<?, ?>) template);
             map.entrySet().stream() // code may have added these
                     .filter(entry -> !isKeyOf(entry.getKey(), path))
@@ -139,6 +148,24 @@ final class ConfigDeletions {
         } catch (IllegalAccessException | RuntimeException _) {
             return false;
         }
+    }
+
+    /** Returns the value whose key is the first element of a path. A key that is no string has been converted. */
+    static @Nullable Object entry(Map<?, ?> map, ConfigurationPropertyName path) {
+        String first = path.getElement(0, ConfigurationPropertyName.Form.ORIGINAL);
+        return map.keySet().stream()
+                .filter(key -> key instanceof String ? key.equals(first) : isKeyOf(key, path.chop(1)))
+                .findFirst()
+                .map(map::get)
+                .orElse(null);
+    }
+
+    /** Returns whether the binder changes an existing instance, instead of calling a constructor with its values. */
+    static boolean isBoundInPlace(Class<?> type) {
+        return Map.class.isAssignableFrom(type)
+                || (!type.getName().startsWith("java.")
+                        && !type.isRecord()
+                        && Stream.of(type.getDeclaredConstructors()).anyMatch(way -> way.getParameterCount() == 0));
     }
 
     /** Returns whether a path begins with a map's key, which may have dots or be converted. */

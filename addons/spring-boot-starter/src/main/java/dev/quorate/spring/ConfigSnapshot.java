@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -42,6 +43,12 @@ final class ConfigSnapshot implements BindHandler {
         if (value instanceof Map<?, ?> map) {
             Map<?, ?> copy = new LinkedHashMap<>(map);
             saved.add(() -> copyContents(copy, map));
+            changed.stream()
+                    .filter(name::isAncestorOf)
+                    .flatMap(below ->
+                            Stream.ofNullable(ConfigDeletions.entry(map, below.subName(name.getNumberOfElements()))))
+                    .filter(entry -> !(entry instanceof Map<?, ?>) && ConfigDeletions.isBoundInPlace(entry.getClass()))
+                    .forEach(this::saveFields);
         } else if (value instanceof Collection<?> collection) {
             List<?> copy = new ArrayList<>(collection);
             saved.add(() -> copyContents(copy, collection));

@@ -8,6 +8,7 @@ import dev.quorate.Quorate;
 import dev.quorate.api.seed.TestSeed;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -57,8 +58,18 @@ import org.springframework.validation.Validator;
 @ExtendWith(OutputCaptureExtension.class)
 class ConfigRebindingModelTest {
     private static final List<String> BEANS = List.of("plain", "made", "scoped", "fixed");
-    private static final List<String> PROPERTIES =
-            List.of("text", "list", "kept", "map.a", "map.b", "nested.text", "unknown");
+    private static final List<String> PROPERTIES = List.of(
+            "text",
+            "list",
+            "kept",
+            "map.a",
+            "map.b",
+            "nested.text",
+            "parts.a.text",
+            "parts.a.other",
+            "parts.b.text",
+            "rows[0].text",
+            "unknown");
     private static final String FILE = """
             plain.text=${host:nowhere}
             made.list[0]=file
@@ -87,6 +98,11 @@ class ConfigRebindingModelTest {
         public void setOther(String other) {
             this.other = other;
         }
+
+        @Override
+        public String toString() {
+            return text + "/" + other;
+        }
     }
 
     /** Counts the calls of its methods. Its lists record whether a reader could have found them empty. */
@@ -94,6 +110,8 @@ class ConfigRebindingModelTest {
         final AtomicInteger calls = new AtomicInteger();
         final List<String> kept = new Observed();
         final Map<String, String> map = new TreeMap<>();
+        final Map<String, Nested> parts = new TreeMap<>();
+        final List<Nested> rows = new ArrayList<>();
         List<String> list = new Observed();
         Nested nested = new Nested();
         String text = "default";
@@ -129,6 +147,14 @@ class ConfigRebindingModelTest {
             return called(map);
         }
 
+        public Map<String, Nested> getParts() {
+            return called(parts);
+        }
+
+        public List<Nested> getRows() {
+            return called(rows);
+        }
+
         public Nested getNested() {
             return called(nested);
         }
@@ -160,6 +186,9 @@ class ConfigRebindingModelTest {
         @Override
         public void afterPropertiesSet() {
             calls.incrementAndGet();
+            if (text.equals("unusable")) {
+                throw new IllegalStateException(text);
+            }
         }
 
         @Override
@@ -170,7 +199,7 @@ class ConfigRebindingModelTest {
         @Override
         public String toString() {
             return Arrays.asList(text, list, kept, map, nested.text, nested.other, limit, injected)
-                    .toString();
+                    + (parts.isEmpty() && rows.isEmpty() ? "" : " " + parts + " " + rows);
         }
     }
 
@@ -356,6 +385,38 @@ class ConfigRebindingModelTest {
             assertThat(((Observed) made.kept).emptied).isFalse();
             assertThat(idle.calls).hasValue(calls);
             assertThat(cloudEvents.getLast()).contains("made.list");
+        }
+    }
+
+    @Test
+    void keepsWhatTheCodeHasSetOnTheObjectsInMapsAndLists() throws Exception {
+        try (var context = start()) {
+            write(context, "made.parts.a.text=1\nmade.parts.b.text=1\nmade.parts.c.text=1\nmade.rows[0].text=1");
+            Settings made = context.getBean("made", Settings.class);
+            made.parts.values().forEach(part -> part.other = "code");
+            made.rows.getFirst().other = "code";
+
+            write(context, "made.parts.a.text=1\nmade.parts.b.text=2\nmade.rows[0].text=1");
+            assertThat(made.parts).hasToString("{a=1/code, b=2/code}");
+            assertThat(made.rows).hasToString("[1/code]");
+
+            write(context, "made.parts.a.text=1\nmade.parts.b.other=3\nmade.rows[0].text=new\nmade.rows[1].text=1");
+            assertThat(made.parts).hasToString("{a=1/code, b=default/3}");
+            assertThat(made.rows).as("an index may now mean another element").hasToString("[new/default, 1/default]");
+        }
+    }
+
+    @Test
+    void takesARejectedChangeOfAMapsObjectBack() throws Exception {
+        try (var context = start()) {
+            write(context, "made.parts.a.text=1");
+            Settings made = context.getBean("made", Settings.class);
+            context.getBean(Quorate.class)
+                    .put(
+                            "shop/a.properties",
+                            "made.parts.a.text=2\nmade.parts.a.other=2\nmade.parts.b.text=2\nmade.text=unusable");
+            Conditions.await(() -> output.getAll().contains("keeps its last good state"));
+            assertThat(made.parts).hasToString("{a=1/default}");
         }
     }
 
