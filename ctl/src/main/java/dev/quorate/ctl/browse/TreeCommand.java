@@ -30,8 +30,8 @@ final class TreeCommand {
     }
 
     /** Node of the tree: one segment of a key, with one character per byte. */
-    private static final class Node {
-        private final Map<String, Node> children = new TreeMap<>();
+    static final class Node {
+        final Map<String, Node> children = new TreeMap<>();
         private boolean key;
         private boolean folded; // has keys below the depth, which are only counted
         private int keys;
