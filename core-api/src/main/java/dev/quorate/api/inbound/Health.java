@@ -91,8 +91,8 @@ public interface Health {
     Runnable whenLeaderLost(Runnable then);
 
     /**
-     * Registers a listener for whether clients should send requests to this member. The member serves requests in
-     * either state, but perhaps slowly.
+     * Registers a listener for whether clients should send requests to this member. They should not while it is
+     * outvoted, or, with the feature gate {@code StopGRPCServiceOnDefrag}, during a defragmentation.
      *
      * @param listener called at once with the current state, and then after each change; runs on a thread of the member
      *     and must not block

@@ -5,11 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Counts running defragmentations, and reports whether clients should use other members meanwhile. Thread-safe. */
+/**
+ * Counts running defragmentations, and reports whether clients should use other members, then or after a verdict.
+ * Thread-safe.
+ */
 final class Defragmentations {
     private final boolean stopServing;
     private final List<Consumer<Boolean>> listeners = new ArrayList<>();
     private int running;
+    private boolean outvoted;
 
     /** @param stopServing whether clients should use other members during a defragmentation */
     Defragmentations(boolean stopServing) {
@@ -33,13 +37,23 @@ final class Defragmentations {
     private synchronized void change(int started) {
         boolean before = isServing();
         running += started;
+        report(before);
+    }
+
+    synchronized void setOutvoted(boolean now) {
+        boolean before = isServing();
+        outvoted = now;
+        report(before);
+    }
+
+    private void report(boolean before) {
         if (isServing() != before) {
             listeners.forEach(listener -> listener.accept(!before));
         }
     }
 
     private boolean isServing() {
-        return running == 0 || !stopServing;
+        return !outvoted && (running == 0 || !stopServing);
     }
 
     /** Passes the current state to a listener, and then each change in order. */

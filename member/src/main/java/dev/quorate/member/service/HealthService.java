@@ -186,6 +186,11 @@ final class HealthService implements Health {
         return leaders.whenLost(then);
     }
 
+    /** Tells the listeners of {@link #whenServingChanges} if a verdict has begun or ended. */
+    void updateServing() {
+        defragmentations.setOutvoted(quarantine.isOutvotedAlone());
+    }
+
     @Override
     public void whenServingChanges(Consumer<Boolean> listener) {
         defragmentations.whenServingChanges(listener);

@@ -58,7 +58,7 @@ public final class PeerCallHandlers {
      * @param reads executes linearizable reads
      * @param reports reports the state of this member
      */
-    record HandlerServices(
+    public record HandlerServices(
             Promotions promotions,
             LeaseKeeping leases,
             ApplyCatchUp catchUp,

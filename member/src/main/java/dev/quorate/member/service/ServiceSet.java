@@ -150,6 +150,7 @@ public final class ServiceSet implements Services, Delegate.Source {
             keeping.heartbeat();
             transfers.yieldIfOutvoted();
             watches.cancelIfOutvoted();
+            health.updateServing();
         });
     }
 

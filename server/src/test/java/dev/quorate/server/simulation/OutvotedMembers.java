@@ -17,7 +17,9 @@ import dev.quorate.api.model.WatchCreateRequest;
 import dev.quorate.api.problem.ProblemCode;
 import dev.quorate.api.seed.Tally;
 import dev.quorate.member.digest.Verdict;
+import dev.quorate.member.service.ServiceSet;
 import dev.quorate.schema.Buckets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -204,6 +206,14 @@ final class OutvotedMembers implements AutoCloseable {
                         .getNow(false);
                 world.rules().require(refused == refuses, "only that member refuses calls", one, call);
             }
+        }
+        List<Boolean> serving = new ArrayList<>();
+        one.services().health().whenServingChanges(serving::add);
+        world.rules().require(serving.get(0) != refuses, "only that member is not serving for gRPC", one);
+        if (refuses) {
+            var forwarded =
+                    ((ServiceSet) one.services()).handlerServices().leases().timeToLiveLocally(Long.MAX_VALUE, true);
+            world.rules().require(forwarded.isCompletedExceptionally(), "its peers get no lease's keys or TTL", one);
         }
         WatchStream open = refuses ? watchers.remove(one) : null;
         if (open != null) {

@@ -6,6 +6,7 @@ import dev.quorate.api.platform.Clock;
 import dev.quorate.lease.LeaseTime;
 import dev.quorate.lease.Lessor;
 import dev.quorate.member.apply.MemberState;
+import dev.quorate.member.digest.Quarantine;
 import dev.quorate.member.replication.ApplyCatchUp;
 import dev.quorate.member.replication.LeaderCalls;
 import dev.quorate.member.replication.LinearizableReads;
@@ -35,6 +36,7 @@ public final class LeaderLeases implements LeaseKeeping {
     private final PauseDetector pauseDetector;
     private final LeaseRevoker revoker;
     private final LeaseCheckpoints checkpoints;
+    private final Quarantine quarantine;
     private final Clock clock;
     /** Whether the leader renews a lease that it knows before it has applied all committed entries. */
     private final boolean fastKeepAlive;
@@ -44,6 +46,7 @@ public final class LeaderLeases implements LeaseKeeping {
         clock = environment.clock();
         catchUp = replication.catchUp();
         reads = replication.reads();
+        quarantine = replication.quarantine();
         fastKeepAlive = settings.config().isEnabled(FeatureGate.FAST_LEASE_KEEP_ALIVE);
         leader =
                 new LeaderCalls(state.membership(), replication, new AsyncDelays(environment.timer()), clock, settings);
@@ -122,10 +125,14 @@ public final class LeaderLeases implements LeaseKeeping {
 
     /**
      * Returns the remaining TTL of a lease if this member is the primary lessor. Fails with {@code LEADER_CHANGED} if
-     * it is demoted meanwhile.
+     * it is demoted meanwhile, or is outvoted, so that the caller asks its successor. An outvoted leader still renews
+     * leases, because it would otherwise expire them.
      */
     @Override
     public CompletableFuture<Optional<LeaseTime>> timeToLiveLocally(long id, boolean keys) {
+        if (quarantine.isOutvotedAlone()) {
+            return CompletableFuture.failedFuture(EtcdError.LEADER_CHANGED.exception());
+        }
         return reads.confirm().thenApply(confirmed -> {
             boolean before = lessor.isPrimary();
             LeaseTime time = lessor.timeToLive(id, clock.monotonicNanos(), keys);
