@@ -102,9 +102,12 @@ final class TlsSetup {
         String side = tls.equals(Flags.PEER_TLS) ? "peer-" : "";
         String problem = "";
         String remedy = "";
+        String risk = "a member that alone gets a CA file is isolated from those whose certificates are self-signed, or"
+                + " from another CA";
         if (urls.stream().noneMatch(TlsSetup::isSecure)) {
             problem = "no URL in --listen-" + (side.isEmpty() ? "client-" : side) + "urls has TLS";
             remedy = "use https there and in the advertised URLs";
+            risk = "a new peer URL needs \"quoratectl member update\" before the restart";
         } else if (given.files().isEmpty()) {
             problem = "--" + side + "auto-tls verifies none";
             remedy = "set --" + side + "cert-file, --" + side + "key-file and --" + side + "trusted-ca-file";
@@ -121,8 +124,7 @@ final class TlsSetup {
         throw new BootException(demands.getFirst() + " requires client certificates, but " + problem
                 + (!side.isEmpty() && DataDir.holdsMember(config.get(Flags.DATA_DIR))
                         ? ". This member has data, so first " + remove + ". Then follow \"Add mTLS to a running"
-                                + " cluster\" in docs/operators/tls.md: other steps can end the quorum, and a new peer"
-                                + " URL needs \"quoratectl member update\" before the restart"
+                                + " cluster\" in docs/operators/tls.md: other steps can end the quorum, and " + risk
                         : ": " + remedy + ". To accept connections without a certificate, " + remove));
     }
 

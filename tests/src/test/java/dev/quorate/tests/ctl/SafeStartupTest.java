@@ -154,6 +154,19 @@ class SafeStartupTest extends EmbeddedNodes {
     }
 
     @Test
+    void theAdviceForAMemberWithSelfSignedPeerTlsWarnsOfIsolation() {
+        String url = "https://127.0.0.1:" + FreePort.next();
+        Node node = new Node("peer-auto-tls=true", "listen-peer-urls=" + url, "initial-advertise-peer-urls=" + url);
+        node.settings.put("initial-cluster", node.name + "=" + url);
+        node.launch().member();
+        node.stop();
+        node.settings.put("peer-client-cert-auth", "true");
+        assertThatThrownBy(() -> node.launch().member())
+                .hasMessageContainingAll("first remove --peer-client-cert-auth.", "is isolated")
+                .hasMessageNotContaining("member update");
+    }
+
+    @Test
     void theAdviceForIneffectivePeerMtlsKeepsTheQuorum() {
         TestAuthority authority = TestAuthority.create(work, "ca");
         TestCertificate own =
