@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.log.postgres.Tables.Layout;
 import dev.quorate.raft.spi.SharedLog;
+import dev.quorate.raft.spi.SharedLogException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.sql.ResultSet;
@@ -142,9 +143,18 @@ final class PostgresLog implements SharedLog {
 
     @Override
     public CompletableFuture<Long> open() {
+        return open(null);
+    }
+
+    @Override
+    public CompletableFuture<Long> openExisting(SharedLogException absent) {
+        return open(absent);
+    }
+
+    private CompletableFuture<Long> open(@Nullable SharedLogException absent) {
         long former = knownStore.id;
         Lane.Work<Long> opening = session -> {
-            schema.prepare(session, former == 0);
+            schema.prepare(session, former == 0, absent);
             return tables.open(session, former);
         };
         return submit(chores, opening).handle((id, failure) -> {

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.log.postgres;
 
+import dev.quorate.raft.spi.SharedLogException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The schema of one store. In all SQL, {@code "quorate"} stands for its name. */
 final class Schema {
@@ -64,11 +66,16 @@ final class Schema {
                 + script("upgrade-2.sql") + "END $old$";
     }
 
-    /** Checks the server and the privileges. If no part of the store exists, creates it or fails. */
-    void prepare(Session session, boolean creates) throws SQLException {
+    /**
+     * Checks the server and the privileges. If no part of the store exists, creates it, or fails, if possible with
+     * {@code absent}.
+     */
+    void prepare(Session session, boolean creates, @Nullable SharedLogException absent) throws SQLException {
         if (!exists(session)) {
             if (!creates) {
                 throw KnownStore.lost("the schema " + quoted + " no longer holds a store");
+            } else if (absent != null) {
+                throw absent;
             }
             try {
                 session.execute(qualify(creation()));

@@ -10,30 +10,38 @@ import org.apiguardian.api.API;
  *     converts a store only to this engine
  * @param embedded whether the member runs inside an application
  * @param skipsForce whether the startup has turned {@code force-new-cluster} off, because it has acted before
+ * @param misspeltSchema describes a near miss of {@code database-schema}, with which no store may be created in a
+ *     database; empty for none
  */
 @API(status = API.Status.INTERNAL)
-public record LaunchSettings(MemberConfig config, String namedEngine, boolean embedded, boolean skipsForce) {
+public record LaunchSettings(
+        MemberConfig config, String namedEngine, boolean embedded, boolean skipsForce, String misspeltSchema) {
     public static LaunchSettings of(MemberConfig config) {
-        return new LaunchSettings(config, "", false, false);
+        return new LaunchSettings(config, "", false, false, "");
     }
 
     public LaunchSettings withConfig(MemberConfig config) {
-        return new LaunchSettings(config, namedEngine, embedded, skipsForce);
+        return new LaunchSettings(config, namedEngine, embedded, skipsForce, misspeltSchema);
     }
 
     public LaunchSettings withNamedEngine(String namedEngine) {
-        return new LaunchSettings(config, namedEngine, embedded, skipsForce);
+        return new LaunchSettings(config, namedEngine, embedded, skipsForce, misspeltSchema);
     }
 
     public LaunchSettings withEmbedded(boolean embedded) {
-        return new LaunchSettings(config, namedEngine, embedded, skipsForce);
+        return new LaunchSettings(config, namedEngine, embedded, skipsForce, misspeltSchema);
     }
 
     public LaunchSettings withSkippedForce() {
-        return new LaunchSettings(config.with(Flags.FORCE_NEW_CLUSTER, false), namedEngine, embedded, true);
+        return new LaunchSettings(
+                config.with(Flags.FORCE_NEW_CLUSTER, false), namedEngine, embedded, true, misspeltSchema);
     }
 
     /** Returns the settings for an automatic restart, which converts no store. */
+    public LaunchSettings withMisspeltSchema(String misspeltSchema) {
+        return new LaunchSettings(config, namedEngine, embedded, skipsForce, misspeltSchema);
+    }
+
     public LaunchSettings forRestart() {
         return withNamedEngine("");
     }

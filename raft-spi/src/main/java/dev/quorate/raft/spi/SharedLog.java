@@ -102,6 +102,11 @@ public interface SharedLog extends AutoCloseable {
      */
     CompletableFuture<Long> open();
 
+    /** Like {@link #open}, but fails with {@code absent} instead of creating a store. By default, it always fails. */
+    default CompletableFuture<Long> openExisting(SharedLogException absent) {
+        return CompletableFuture.failedFuture(absent);
+    }
+
     /** Reads the log after a position, with a query that begins after this call. */
     CompletableFuture<Tail> read(Position known);
 

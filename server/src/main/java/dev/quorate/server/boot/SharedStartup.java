@@ -147,7 +147,7 @@ final class SharedStartup implements LogStartup {
         try {
             while (true) {
                 try {
-                    long storeId = log.open().get();
+                    long storeId = open(log).get();
                     waitedNanos = obstacles.isEmpty() ? 0 : host.clock().monotonicNanos() - beganNanos;
                     obstacles = List.of();
                     return storeId;
@@ -163,6 +163,15 @@ final class SharedStartup implements LogStartup {
             Thread.currentThread().interrupt();
             throw new BootException("the start of the member was interrupted", e);
         }
+    }
+
+    private CompletableFuture<Long> open(SharedLog log) {
+        return settings.misspeltSchema().isEmpty()
+                ? log.open()
+                : log.openExisting(new SharedLogException(
+                        SharedLogException.Kind.REJECTED,
+                        settings.misspeltSchema(),
+                        "this startup would create a new store, so correct or remove it"));
     }
 
     private Problem obstacleOf(ExecutionException failed) {

@@ -8,6 +8,7 @@ import dev.quorate.Entry;
 import dev.quorate.Quorate;
 import dev.quorate.log.postgres.TestPostgres;
 import dev.quorate.log.postgres.TestPostgres.Database;
+import dev.quorate.server.embed.EmbeddedMember;
 import dev.quorate.tests.harness.Instances;
 import dev.quorate.tests.harness.Program;
 import dev.quorate.tests.harness.ServerProcess;
@@ -70,6 +71,23 @@ class PostgresStartupIT {
                 "initial-cluster-token=a",
                 "--initial-cluster-token (instances have no peers",
                 "remove");
+    }
+
+    @Test
+    void aMisspeltSchemaCreatesNoStoreButOpensAnExistingOne() throws Exception {
+        String url = TestPostgres.shared().createDatabase().jdbcUrl();
+        Path file = Files.writeString(work.resolve("quorate.yml"), "database-url: " + url + "\ndatabase_schema: shop");
+        EmbeddedMember.Builder misspelt = EmbeddedMember.inMemory().configFile(file);
+
+        assertThat(catchThrowable(() -> misspelt.start(Duration.ofMinutes(1)).close()))
+                .hasMessageContainingAll("database_schema", "resembles the setting database-schema", "new store");
+
+        try (Quorate store = Quorate.open(url)) {
+            store.put("key", "value");
+        }
+        try (EmbeddedMember member = misspelt.start(Duration.ofMinutes(1))) {
+            assertThat(member.client().get("key")).isPresent();
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apiguardian.api.API;
@@ -17,9 +18,18 @@ import org.apiguardian.api.API;
 @API(status = API.Status.INTERNAL)
 public final class NearMisses {
     private static final List<String> LOCATIONS = List.of(
-            "backup-dir", "backup-url", "config-file", "data-dir", "database-url", "initial-snapshot", "wal-dir");
+            "backup-dir",
+            "backup-url",
+            "config-file",
+            "data-dir",
+            "database-schema",
+            "database-url",
+            "initial-snapshot",
+            "wal-dir");
 
     private final Map<String, String> settings = new TreeMap<>(); // by the description of the miss
+
+    public NearMisses() {}
 
     /**
      * Notes an unknown name if it is a near miss, and returns whether it is.
@@ -49,16 +59,26 @@ public final class NearMisses {
      *
      * @param isUnset tests the name of a setting
      * @param hasStore whether the member has data already, or a database that no setting names
+     * @return the near miss of {@code database-schema}, or an empty text. Only the database knows whether it has a
+     *     store
      */
-    public void check(Predicate<String> isUnset, boolean hasStore) {
+    public String check(Predicate<String> isUnset, boolean hasStore) {
         boolean createsStore = !hasStore && isUnset.test("database-url");
+        StringJoiner schemas = new StringJoiner("; ");
         settings.forEach((miss, setting) -> {
+            if (setting.equals("database-schema")) {
+                if (isUnset.test(setting)) {
+                    schemas.add(miss);
+                }
+                return;
+            }
             boolean ofBackups = setting.startsWith("backup-");
             ConfigRules.refuseIf(
                     isUnset.test(setting) && (ofBackups || createsStore),
                     miss + (ofBackups ? ". No backups would go there" : ". This startup would create a new store")
                             + ", so correct or remove it");
         });
+        return schemas.toString();
     }
 
     private static String letters(String name) {

@@ -81,8 +81,9 @@ public final class TextSettings {
 
     /** Applies {@link NearMisses#check} to the complete configuration of a member. */
     @API(status = API.Status.INTERNAL)
-    public void checkNearMisses(MemberConfig config, boolean hasStore) {
-        misses.check(name -> isSetting(name) && !config.isSet(Flags.declared().get(name)), hasStore);
+    public String checkNearMisses(MemberConfig config, boolean hasStore) {
+        return misses.check(
+                name -> isSetting(name) && !config.isSet(Flags.declared().get(name)), hasStore);
     }
 
     /** Returns whether a member has a setting with this name. */
