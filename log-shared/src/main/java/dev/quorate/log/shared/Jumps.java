@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.log.shared;
 
+import static dev.quorate.schema.ClockRevisions.STEP_WITHOUT_CLOCK;
+
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.log.shared.log.Fields;
 import dev.quorate.log.shared.log.Replica.Fate;
 import dev.quorate.member.apply.MemberState;
 import dev.quorate.mvcc.MvccStore;
 import dev.quorate.mvcc.MvccWriter;
+import dev.quorate.schema.ClockRevisions;
 import dev.quorate.schema.CommandContext;
 
 /**
@@ -14,9 +17,6 @@ import dev.quorate.schema.CommandContext;
  * also compacts. Both pass a used revision by at least two, because its client resumes its watch at the next one.
  */
 final class Jumps {
-    /** The step if the clock of a new server is too far behind to show which revisions were used. */
-    private static final long STEP_WITHOUT_CLOCK = 1_000_000_000;
-
     private static final long REVISIONS_PER_MINUTE = 6_000_000;
 
     private final MemberState state;
@@ -59,7 +59,7 @@ final class Jumps {
         MvccWriter keys = state.store().writer();
         if (newIdentity || keys.view().compactRevision() <= floor + 1) {
             long used = Math.max(floor, keys.view().revision());
-            raiseTo(byClock > used + 1 ? byClock : used + STEP_WITHOUT_CLOCK, context);
+            raiseTo(ClockRevisions.above(used, byClock), context);
             leases.outage(context.index());
         }
     }

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.log.shared.log;
 
+import static dev.quorate.schema.ClockRevisions.MICROS_OF_2020;
+
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.bytes.ProtoWriter;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.SharedLog.Position;
 import dev.quorate.raft.spi.SharedLog.Row;
+import dev.quorate.schema.ClockRevisions;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
@@ -21,8 +24,6 @@ import java.util.function.IntConsumer;
  * and the database knows nothing of this.
  */
 final class Fold {
-    private static final long MICROS_OF_2020 = 1_577_836_800_000_000L;
-    private static final int MICROS_PER_REVISION = 10;
     private static final int MICROS_PER_TERM = 1000;
     /** A longer pause between rows causes a jump, since a copy of the tables may have served clients meanwhile. */
     private static final long COLD_MICROS = 10_000_000;
@@ -200,7 +201,7 @@ final class Fold {
 
     /** Returns the revision of a jump or raise at a time of the database's clock. */
     long revisionAt(long clockMicros) {
-        return (clockMicros - MICROS_OF_2020) / MICROS_PER_REVISION + revisionOffset;
+        return ClockRevisions.at(clockMicros) + revisionOffset;
     }
 
     /** Returns the quota after an instance with these limits has joined. */

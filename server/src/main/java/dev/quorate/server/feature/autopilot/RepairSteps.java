@@ -23,6 +23,7 @@ import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.HardState;
 import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.Buckets;
+import dev.quorate.schema.ClockRevisions;
 import dev.quorate.schema.ConfStateRecord;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.schema.RevisionKeys;
@@ -52,7 +53,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -65,7 +65,6 @@ import org.slf4j.Logger;
  */
 final class RepairSteps {
     private static final Logger LOG = Logs.of(RepairSteps.class);
-    private static final long BUMP_WITHOUT_CLOCK = 1_000_000_000;
 
     private final LocalInstance self;
     private final Steps steps;
@@ -327,20 +326,13 @@ final class RepairSteps {
                 .toList();
     }
 
-    /**
-     * Returns the revision to continue at, which is normally the current time in microseconds. No cluster makes a
-     * million revisions per second, so this exceeds every revision that a client has seen, even after an earlier
-     * restore of the same snapshot. It stays below 2^53 until the year 2255.
-     */
     private long nextRevision(StorageEngine engine) {
         long current = revisionOf(engine);
-        long next = TimeUnit.MILLISECONDS.toMicros(ports.clock().wallMillis());
-        if (next <= current) {
-            next = current + BUMP_WITHOUT_CLOCK;
-            LOG.warn(
-                    "the clock is behind the revision, so a second restore of this data may repeat revisions: set the clock");
+        long millis = ports.clock().wallMillis();
+        if (ClockRevisions.isClockBehind(current, millis)) {
+            LOG.warn(ClockRevisions.CLOCK_IS_BEHIND);
         }
-        return next;
+        return ClockRevisions.next(current, millis);
     }
 
     private static long revisionOf(StorageEngine engine) {
