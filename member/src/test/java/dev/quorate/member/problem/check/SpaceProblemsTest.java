@@ -122,10 +122,12 @@ class SpaceProblemsTest {
     private static void jump(TestMember test, long target) {
         var state = test.member.state();
         WriteBatch batch = new WriteBatch();
-        state.store().writer().begin(batch);
-        state.store().writer().jump(target);
-        state.engine().write(batch, test.member.applyParts().applier().appliedIndex());
-        state.store().writer().publish();
+        synchronized (test.log) { // the leader's timer applies the cluster version meanwhile
+            state.store().writer().begin(batch);
+            state.store().writer().jump(target);
+            state.engine().write(batch, test.member.applyParts().applier().appliedIndex());
+            state.store().writer().publish();
+        }
     }
 
     private static TestMember member() {
