@@ -333,7 +333,7 @@ class DiagnosisTest {
                     .singleElement()
                     .asString()
                     .startsWith("save its keys")
-                    .containsSubsequence("quoratectl export", "compare", "member remove 3");
+                    .containsSubsequence("#save-and-compare-keys", "compare them", "member remove 3");
             assertThat(remediesForTheThird("5:1 3:0", saved))
                     .singleElement()
                     .asString()
