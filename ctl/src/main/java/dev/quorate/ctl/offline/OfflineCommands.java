@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.ctl.offline;
 
+import dev.quorate.api.platform.OwnDefault;
 import dev.quorate.ctl.line.Command;
 import dev.quorate.ctl.line.Flag;
 import java.util.List;
@@ -23,8 +24,11 @@ public final class OfflineCommands {
 
     /** Creates the subcommands of {@code snapshot}. */
     public static List<Command> snapshot(String program) {
-        return List.of(
-                SnapshotStatusCommand.create(!program.equals("etcdctl")), SnapshotRestoreCommand.create(program));
+        Command status = SnapshotStatusCommand.create(!program.equals("etcdctl"));
+        Command restore = SnapshotRestoreCommand.create(program);
+        return OwnDefault.BUMP_RESTORED_REVISION.appliesTo(program)
+                ? List.of(status, restore, SnapshotRestoreCommand.createRestoreId())
+                : List.of(status, restore);
     }
 
     /** Creates the command that defragments the storage of a stopped member. */

@@ -34,6 +34,7 @@ final class SnapshotRestoreCommand {
             "initial-cluster-token",
             "initial-advertise-peer-urls",
             "name",
+            "restore-id",
             "storage",
             "initial-memory-map-size");
 
@@ -46,8 +47,8 @@ final class SnapshotRestoreCommand {
     private SnapshotRestoreCommand() {}
 
     static Command create(String program) {
-        long bump = OwnDefault.BUMP_RESTORED_REVISION.appliesTo(program) ? SnapshotRestore.DEFAULT_BUMP : 0;
-        return new Command("restore <file>", "Creates the data directory of a new cluster from a snapshot")
+        boolean own = OwnDefault.BUMP_RESTORED_REVISION.appliesTo(program);
+        Command command = new Command("restore <file>", "Creates the data directory of a new cluster from a snapshot")
                 .description("""
                     Creates the data directory of a new cluster from a snapshot of etcd or Quorate.
 
@@ -55,10 +56,13 @@ final class SnapshotRestoreCommand {
                     --initial-advertise-peer-urls, and with the same --initial-cluster. If the command is interrupted,
                     run it again. Quorate rejects a half-restored directory, but etcd would start on it with no data.
 
-                    The revision rises by --bump-revision, and all earlier revisions count as compacted, so that
-                    watchers reload their keys, and fencing tokens do not fall. --bump-revision 0 keeps the history, and
-                    is safe only if no write has followed the snapshot. A snapshot from before an earlier restore needs
-                    a larger bump than that restore had.
+                    quoratectl raises the revision to a value from the clock, and all earlier revisions count as
+                    compacted, so that watchers reload their keys, and fencing tokens do not fall. For several members,
+                    it needs the output of "snapshot restore-id" in --restore-id.
+
+                    --bump-revision adds a fixed amount instead, and needs no ID. A second restore can then repeat
+                    revisions and IDs. --bump-revision 0 keeps the history, and is safe only if no write has followed
+                    the snapshot.
 
                     With --database-url, it instead restores into a store in PostgreSQL that was never written, and
                     rejects the flags of a data directory. Run it once, before any instance starts.
@@ -91,13 +95,39 @@ final class SnapshotRestoreCommand {
                         Flag.bool("dry-run", "check the flags and the snapshot without writing anything"),
                         Flag.bool("skip-hash-check", "accept a file without a hash, such as a copy of member/snap/db"),
                         Flag.unsigned("initial-memory-map-size", 10737418240L, "accepted for compatibility"),
-                        Flag.unsigned("bump-revision", bump, "amount to add to the snapshot's latest revision"),
+                        Flag.unsigned("bump-revision", 0, "amount to add to the snapshot's latest revision"),
                         Flag.bool(
                                 "mark-compacted",
-                                bump == 0
+                                !own
                                         ? "mark all revisions of the snapshot as compacted; use with --bump-revision"
-                                        : "accepted for compatibility; --bump-revision implies it"))
+                                        : "accepted for compatibility; a restore that raises the revision implies it"))
                 .runs(SnapshotRestoreCommand::run);
+        return own
+                ? command.flags(
+                        Flag.string("restore-id", "", "output of \"snapshot restore-id\", the same for all members"))
+                : command;
+    }
+
+    static Command createRestoreId() {
+        return new Command("restore-id <file>", "Prints the ID for a restore of several members")
+                .description("""
+                    Prints the ID for a restore of several members. Run it on one machine, once for each attempt, and
+                    give its output to each member's restore in --restore-id. The ID is valid for an hour, and only for
+                    this file. The new cluster's revision and IDs follow from it, so never use it for a second attempt.\
+                    """)
+                .runs((arguments, console) -> {
+                    if (arguments.count() != 1) {
+                        throw ExitException.badArguments("snapshot restore-id requires exactly one argument");
+                    }
+                    Path file = Path.of(arguments.text(0));
+                    Failures.requireFile(file);
+                    Failures.report(
+                            "",
+                            "",
+                            () -> console.out()
+                                    .println(SnapshotRestore.newId(
+                                            file, console.timer().wallMillis())));
+                });
     }
 
     private static void run(Arguments arguments, Console console) throws IOException {
@@ -105,13 +135,15 @@ final class SnapshotRestoreCommand {
             throw ExitException.badArguments("snapshot restore requires exactly one argument");
         }
         boolean database = DATABASE_FLAGS.stream().anyMatch(arguments::isSet);
-        long bump = database && !arguments.isSet("bump-revision") ? 0 : arguments.number("bump-revision");
-        if (bump != 0 != arguments.bool("mark-compacted")) {
-            if (!OwnDefault.BUMP_RESTORED_REVISION.appliesTo(arguments.program())) {
+        boolean own = OwnDefault.BUMP_RESTORED_REVISION.appliesTo(arguments.program());
+        boolean byClock = own && !database && !arguments.isSet("bump-revision");
+        long bump = arguments.number("bump-revision");
+        if ((byClock || bump != 0) != arguments.bool("mark-compacted")) {
+            if (!own) {
                 throw ExitException.badArguments("--mark-compacted required if --revision-bump > 0");
             } else if (arguments.isSet("mark-compacted")) {
-                throw ExitException.badArguments("--mark-compacted contradicts --bump-revision " + bump
-                        + ": omit it, because a restore compacts exactly if it bumps the revision");
+                throw ExitException.badArguments("--mark-compacted contradicts --bump-revision or its default:"
+                        + " omit it, because a restore compacts exactly if it raises the revision");
             }
         }
         if (database) {
@@ -121,48 +153,60 @@ final class SnapshotRestoreCommand {
             } finally {
                 warnings.close();
             }
-            return;
+        } else {
+            intoDirectory(arguments, console, byClock, bump);
         }
+    }
+
+    private static void intoDirectory(Arguments arguments, Console console, boolean byClock, long bump)
+            throws IOException {
         String name = arguments.text("name");
         String dataDir = arguments.text("data-dir");
         Path target = Path.of(dataDir.isEmpty() ? name + ".etcd" : dataDir);
         Path file = Path.of(arguments.text(0));
         Map<String, List<String>> cluster = cluster(arguments, name);
-        if (!file.toFile().exists()) {
+        if (!file.toFile().exists() && !(byClock && cluster.size() > 1)) { // that restore marks its target first
             throw new ExitException(ExitException.FAILED, "open " + file + ": no such file or directory");
         }
         Failures.report("", "", () -> {
             SnapshotRestore.warningFor(file).ifPresent(text -> console.err().println("warning: " + text));
             Progress progress = new Progress(console, "restore");
-            long fileBytes = Files.size(file);
+            long fileBytes = file.toFile().length();
             SnapshotRestore restore = SnapshotRestore.of(file, target)
                     .storage(arguments.text("storage"))
                     .name(name)
                     .initialCluster(cluster)
                     .token(arguments.text("initial-cluster-token"))
                     .skipHashCheck(arguments.bool("skip-hash-check"))
-                    .bumpRevision(bump)
+                    .clock(console.timer()::wallMillis)
                     .idsFromSnapshot(OwnDefault.IDS_FROM_SNAPSHOT.appliesTo(arguments.program()))
                     .dryRun(arguments.bool("dry-run"))
                     .progress(bytes -> progress.update(Math.min(bytes, fileBytes), fileBytes));
             if (!arguments.text("wal-dir").isEmpty()) {
                 restore.walDir(Path.of(arguments.text("wal-dir")));
             }
-            restore.run();
+            if (!byClock) {
+                restore.bumpRevision(bump);
+            }
+            if (arguments.isSet("restore-id")) {
+                restore.restoreId(arguments.text("restore-id"));
+            }
+            SnapshotRestore.Result result = restore.run();
             progress.end();
+            result.warning().ifPresent(text -> console.err().println("warning: " + text));
+            if (arguments.bool("dry-run")) {
+                console.err().println("would restore " + file + " to " + target);
+                return;
+            }
+            cluster.forEach((member, urls) ->
+                    console.err().println("added member " + member + " with peer URLs " + String.join(",", urls)));
+            if (byClock) {
+                console.err()
+                        .println("raised the revision to " + result.byClock()
+                                + " and compacted the history; --bump-revision 0 keeps both");
+            }
+            console.err().println("restored " + file + " to " + target);
         });
-        if (arguments.bool("dry-run")) {
-            console.err().println("would restore " + file + " to " + target);
-            return;
-        }
-        cluster.forEach((member, urls) ->
-                console.err().println("added member " + member + " with peer URLs " + String.join(",", urls)));
-        if (bump != 0 && !arguments.isSet("bump-revision")) {
-            console.err()
-                    .println("raised the revision by " + bump
-                            + " and compacted the history; --bump-revision 0 keeps both");
-        }
-        console.err().println("restored " + file + " to " + target);
     }
 
     private static void intoDatabase(Arguments arguments, Console console, long bump) throws IOException {

@@ -187,6 +187,18 @@ final class RestoreFolders {
         return names.matcher(String.valueOf(file.getFileName())).matches();
     }
 
+    /**
+     * Keeps a member from starting on the directory until a {@link #write} has succeeded. Call {@link #check} first.
+     */
+    void markUnfinished() {
+        try {
+            DurableFiles.createPrivateDirectories(aside);
+            Ownership.giveNewMember(data, aside, null);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write to data dir " + data, e);
+        }
+    }
+
     /** Replaces the files of an earlier restore by a new member, and commits it. A failure deletes the new files. */
     void write(MemberWriter writer) throws IOException {
         check();

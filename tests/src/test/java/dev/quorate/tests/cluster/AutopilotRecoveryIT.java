@@ -224,8 +224,10 @@ class AutopilotRecoveryIT extends AutopilotInstances {
         }
     }
 
+    /** With a fixed bump, each restore of one file gives the same cluster ID. */
     private void restoreFirstSeed(Path backup) {
         SnapshotRestore.of(backup, work.resolve("a"))
+                .bumpRevision(1_000_000_000)
                 .name("a")
                 .storage("bbolt")
                 .initialCluster(Map.of("a", List.of(url("a"))))

@@ -133,6 +133,7 @@ class IntactDataIT extends AutopilotInstances {
         save(keep(EmbeddedMember.inMemory().start()), backup);
         seeds = List.of("a");
         SnapshotRestore restore = SnapshotRestore.of(backup, work.resolve("a"))
+                .bumpRevision(1_000_000_000)
                 .name("a")
                 .storage("bbolt")
                 .initialCluster(Map.of("a", List.of(url("a"))));

@@ -419,8 +419,10 @@ class LostDirectoryTest {
         Path file = snapshot();
         Map<String, List<String>> members = new TreeMap<>();
         urls.forEach((name, url) -> members.put(name, List.of(url)));
+        String id = SnapshotRestore.newId(file, System.currentTimeMillis());
         for (String name : List.of("a", "b")) {
             SnapshotRestore.of(file, work.resolve(name))
+                    .restoreId(id)
                     .storage("h2")
                     .name(name)
                     .initialCluster(members)

@@ -212,6 +212,7 @@ class PlainStoreTest {
             builder(name).storage("bbolt").launch().close();
             Path restored = work.resolve("restored-" + name);
             SnapshotRestore.of(snapshot, restored)
+                    .bumpRevision(1_000_000_000)
                     .storage("bbolt")
                     .name(name)
                     .initialCluster(cluster)

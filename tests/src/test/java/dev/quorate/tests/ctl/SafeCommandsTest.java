@@ -63,13 +63,14 @@ class SafeCommandsTest extends EmbeddedNodes {
 
         ResponseHeader first = restore("quoratectl snapshot restore DIR/new.db", "a");
         ResponseHeader kept = restore("quoratectl snapshot restore DIR/new.db --bump-revision 0", "b");
-        assertThat(List.of(first.revision(), kept.revision())).containsExactly(1_000_000_003L, 3L);
+        assertThat(kept.revision()).isEqualTo(3);
         assertThat(restore("quoratectl snapshot restore DIR/new.db --mark-compacted", "c")
-                        .clusterId())
-                .isEqualTo(first.clusterId())
-                .isNotEqualTo(kept.clusterId())
-                .isNotEqualTo(
-                        restore("quoratectl snapshot restore DIR/old.db", "d").clusterId());
+                        .revision())
+                .isGreaterThan(first.revision());
+        assertThat(kept.clusterId())
+                .isNotEqualTo(first.clusterId())
+                .isNotEqualTo(restore("quoratectl snapshot restore DIR/old.db --bump-revision 0", "d")
+                        .clusterId());
         assertThat(run("quoratectl snapshot restore DIR/new.db --mark-compacted=false --dry-run", "")
                         .err())
                 .contains("contradicts --bump-revision");

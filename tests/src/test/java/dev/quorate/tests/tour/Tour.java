@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.quorate.api.seed.TestSeed;
 import dev.quorate.api.waiting.Conditions;
 import dev.quorate.log.postgres.TestPostgres;
+import dev.quorate.server.offline.SnapshotRestore;
 import dev.quorate.tests.harness.Instances;
 import dev.quorate.tests.harness.Ports;
 import dev.quorate.tests.harness.ServerCommand;
@@ -166,8 +167,11 @@ final class Tour implements AutoCloseable {
         List<Site> sites = newSites(3);
         List<String> engines = List.of(anyEngine(), anyEngine(), anyEngine());
         List<ServerProcess> members = new ArrayList<>();
+        String id = SnapshotRestore.newId(snapshot, System.currentTimeMillis());
         for (int i = 0; i < sites.size(); i++) {
-            run(restore(snapshot, sites.get(i), engines.get(i)));
+            List<String> restore = restore(snapshot, sites.get(i), engines.get(i));
+            restore.add("--restore-id=" + id);
+            run(restore);
         }
         for (Site each : sites) {
             members.add(spawn(member(quorated, each)));
