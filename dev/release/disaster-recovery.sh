@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # dev/pages.sh sets the variables
 # Runs the sections of docs/operators/disaster-recovery.md, and has the faults and checks that the page's comments name.
-# dev/release/operations reads this file. The functions start, stop, rolling_restart and page_retry come from operations.md.
+# dev/release/operations reads this file. The functions start, stop and page_retry come from operations.md.
 
 recover_with_autopilot() {
   prepare autopilot_on
@@ -14,22 +14,11 @@ recover_manually() {
   run_page disaster-recovery 'Recover a cluster' 'After a recovery'
 }
 
+# $1 is one of the functions that the page defines before its first section.
 prepare() {
+  run_page disaster-recovery '' 'Replace a member'
   page_output=$1.output
   { "$1"; write_after_backup; } > "$page_output" 2>&1 < /dev/null
-}
-
-autopilot_on() {
-  local n
-  for n in 1 2 3; do echo ETCD_AUTOPILOT=true >> "m$n.env"; done
-  rolling_restart
-}
-
-autopilot_off() {
-  if grep -q AUTOPILOT m1.env; then
-    sed -i /AUTOPILOT/d m?.env
-    rolling_restart
-  fi
 }
 
 # The backup of operations.md has the color blue.
