@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.timeline;
 
-import java.time.DateTimeException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Optional;
 import org.apiguardian.api.API;
@@ -17,25 +14,25 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.INTERNAL)
 public record RestoreId(long millis, long hash) {
+    private static final long HOUR_MILLIS = 3_600_000;
+
     /** Reads the result of {@link #text}; empty for other text. */
     public static Optional<RestoreId> parse(String text) {
-        int end = text.lastIndexOf('-');
-        try {
-            long millis = Instant.parse(text.substring(0, Math.max(end, 0))).toEpochMilli();
-            return Optional.of(new RestoreId(millis, HexFormat.fromHexDigitsToLong(text.substring(end + 1))));
-        } catch (DateTimeException | ArithmeticException | IllegalArgumentException e) {
+        if (!text.matches("[0-9]{1,15}-[0-9a-f]{16}")) {
             return Optional.empty();
         }
+        String[] parts = text.split("-", 2);
+        return Optional.of(new RestoreId(Long.parseLong(parts[0]), HexFormat.fromHexDigitsToLong(parts[1])));
     }
 
-    /** Returns a text such as {@code 2027-01-10T11:06:00.123Z-5f0c9e1b7a3d2c48}. */
+    /** Returns a text such as {@code 1800000000000-5f0c9e1b7a3d2c48}. */
     public String text() {
-        return Instant.ofEpochMilli(millis) + "-" + HexFormat.of().toHexDigits(hash);
+        return millis + "-" + HexFormat.of().toHexDigits(hash);
     }
 
     /** Returns whether the ID is within an hour of a clock. An older one may be that of an earlier attempt. */
     public boolean isCurrent(long wallMillis) {
-        return Math.abs(wallMillis - millis) <= Duration.ofHours(1).toMillis();
+        return Math.abs(wallMillis - millis) <= HOUR_MILLIS;
     }
 
     /** Returns the token from which the IDs of the new cluster and of its members are calculated. */

@@ -164,11 +164,11 @@ class RestoreIdTest extends EmbeddedNodes {
             assertThat(fails(restore + idAt(Duration.ofMinutes(minutes))))
                     .containsSubsequence("more than an hour", "restore nothing", "member remove", "restore-id");
         }
-        for (String text : List.of("x", "-", "2027-01-10T11:06:00Z-xyz", "+999999999-01-01T00:00:00Z-0")) {
+        for (String text : List.of("x", "-", "1800000000000-5f0c", "9".repeat(20) + "-" + "0".repeat(16))) {
             assertThat(fails(restore.strip() + "=" + text)).contains("is not a restore ID");
         }
         String id = idAt(Duration.ofMinutes(-50));
-        String otherTime = idAt(Duration.ZERO).replaceFirst("Z.*", id.substring(id.indexOf('Z')));
+        String otherTime = idAt(Duration.ZERO).replaceFirst("-.*", id.substring(id.indexOf('-')));
         assertThat(fails(restore + otherTime)).contains("mistyped");
         succeeds(restore + id + " --dry-run");
 
