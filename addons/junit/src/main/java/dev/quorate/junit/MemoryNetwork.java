@@ -10,7 +10,6 @@ import dev.quorate.raft.spi.PeerTls;
 import dev.quorate.raft.spi.PeerTransportProvider;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,10 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A network in memory, which can be partitioned. Thread-safe. */
 final class MemoryNetwork implements PeerTransportProvider {
-    private static final String STORE_CALL = "store";
-
     private final Map<String, MemoryPeers> listening = new ConcurrentHashMap<>();
-    private final Map<String, CompletableFuture<Boolean>> started = new ConcurrentHashMap<>();
 
     /** Addresses are connected if they are on the same side of each cut. */
     private final List<Set<String>> cuts = new CopyOnWriteArrayList<>();
@@ -39,27 +35,14 @@ final class MemoryNetwork implements PeerTransportProvider {
         return new Peers(peers, peers);
     }
 
-    /**
-     * Only a new member asks. Here all members are new together, so no cluster exists. It learns the kind of a peer's
-     * store as soon as that peer has started.
-     */
     @Override
     public CompletionStage<Answer> ask(
             String url, String name, Bytes request, @Nullable PeerTls tls, PeerSockets sockets, long timeoutNanos) {
-        return name.equals(STORE_CALL)
-                ? started(url)
-                        .thenCompose(_ -> Optional.ofNullable(listening.get(url))
-                                .map(peer -> peer.answer(name, request))
-                                .orElseGet(() -> unreachable("the member is stopped")))
-                : unreachable("the cluster is new");
-    }
-
-    private static CompletableFuture<Answer> unreachable(String reason) {
-        return CompletableFuture.failedFuture(new PeerCallException(PeerCallException.Reason.UNREACHABLE, reason));
-    }
-
-    private CompletableFuture<Boolean> started(String address) {
-        return started.computeIfAbsent(address, _ -> new CompletableFuture<>());
+        MemoryPeers peer = listening.get(url);
+        return peer == null
+                ? CompletableFuture.failedFuture(
+                        new PeerCallException(PeerCallException.Reason.UNREACHABLE, "the member is stopped"))
+                : peer.answer(name, request);
     }
 
     void isolate(Set<String> addresses) {
@@ -77,7 +60,6 @@ final class MemoryNetwork implements PeerTransportProvider {
 
     void listen(String address, MemoryPeers peers) {
         listening.put(address, peers);
-        started(address).complete(true);
     }
 
     void close(String address, MemoryPeers peers) {

@@ -37,16 +37,13 @@ public enum ProblemCode {
      * <p>See docs/operators/disaster-recovery.md#members-disagree.
      */
     MEMBERS_MISMATCH("the two do not belong to one cluster. Compare their data directories, --initial-cluster and"
-            + " versions, and delete no data before you know which side has the writes"),
+            + " versions, and delete no data before you know which side has the writes. If they were restored from"
+            + " different files or with different restore IDs, restore all from one file with one ID"),
     /**
-     * An instance in the {@code initial-cluster} of an embedded member holds another store. Both stores keep serving,
-     * and can grant the same lock.
-     *
-     * <p>See docs/operators/disaster-recovery.md#members-disagree.
+     * A new member has waited three seconds for the answers of the other initial members. It has no client port yet, so
+     * only its log and its metrics port show this.
      */
-    MEMBERS_OTHER_STORE(
-            "both can grant the same lock, and they cannot be merged. Choose one store, stop the instances of"
-                    + " the other, and move their data dirs to a safe place. If they are meant to be apart, correct initial-cluster"),
+    MEMBERS_BOOTSTRAP_WAITS("start all members of --initial-cluster, with the same list and token"),
     /**
      * The member's peer URL in the member list differs from the URL in its settings.
      *
@@ -55,7 +52,7 @@ public enum ProblemCode {
     MEMBERS_PEER_URL("correct --initial-advertise-peer-urls, or the member list with \"quoratectl member update\""),
     /**
      * The member runs with --force-new-cluster, and without the autopilot. It skips the flag if its last startup had it
-     * too.
+     * too, or if it comes from a restore of several members.
      *
      * <p>If it has skipped the flag and has no quorum, start the other members. If the flag was a mistake, see
      * docs/operators/disaster-recovery.md#members-disagree.

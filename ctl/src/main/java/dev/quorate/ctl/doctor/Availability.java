@@ -345,7 +345,9 @@ final class Availability {
         for (long id : lacking) {
             survey.take(id, ProblemCode.TASKS_FAILING);
             List<Problem> waits = survey.take(id, ProblemCode.AUTOPILOT_WAITS);
-            if (!works) {
+            if (survey.has(id, ProblemCode.MEMBERS_BOOTSTRAP_WAITS)) {
+                survey.explained.add(id); // that problem has the cause and the remedy
+            } else if (!works) {
                 String remedy = waits.stream()
                         .map(Problem::remedy)
                         .filter(one -> !one.equals(ProblemCode.AUTOPILOT_WAITS.remedy()))

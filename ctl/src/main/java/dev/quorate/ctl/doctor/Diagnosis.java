@@ -63,7 +63,7 @@ final class Diagnosis {
             findings.summary = "The endpoints lead to separate clusters, each with a "
                     + (findings.database ? "database" : "quorum") + " of its own.";
             survey.pending.forEach((id, all) -> all.stream()
-                    .filter(one -> ProblemCode.MEMBERS_FORCED.is(one) || ProblemCode.MEMBERS_OTHER_STORE.is(one))
+                    .filter(ProblemCode.MEMBERS_FORCED::is)
                     .forEach(one -> findings.problem(survey.name(id), one)));
             return;
         }

@@ -242,7 +242,7 @@ public final class Flags {
             .text("etcd-cluster");
     public static final Setting<Boolean> FORCE_NEW_CLUSTER = CLUSTER.flag(
                     "force-new-cluster",
-                    "Remove all other members at startup and continue as a one-member cluster. This takes effect only once, until the member has started without the flag. With the autopilot, it takes effect only if the cluster has no quorum.")
+                    "Remove all other members at startup and continue as a one-member cluster. This takes effect only if the running members have no quorum, and only once, until the member has started without the flag.")
             .bool(false);
     public static final Setting<Boolean> STRICT_RECONFIG_CHECK = CLUSTER.flag(
                     "strict-reconfig-check", "Reject membership changes that could cause quorum loss.")

@@ -48,8 +48,9 @@ import org.slf4j.Logger;
  * DATA/member/history       the timeline of the log
  * DATA/member/differences   differences from peers, verdicts, and the sender of the last snapshot, if any
  * DATA/member/had-log       empty; shows that a member has run with a log, wherever that is
+ * DATA/member/origin        how the data came to be; this file and the next two are the {@link Marks}
  * DATA/member/split-brain   empty; the member does not start, see {@code LostDataGuard}
- * DATA/member/forced        empty; the last startup had --force-new-cluster, so the next one skips that flag
+ * DATA/member/forced        empty; the next startup skips --force-new-cluster
  * DATA/member/LOCK          locked while a process runs on it; each lock file then has an {@link OwnerRecord}
  * DATA/moving.lock          locked while the autopilot or a migration moves {@code member}
  * DATA/restoring.tmp/       the member that a restore writes
@@ -66,7 +67,6 @@ public final class DataDir implements AutoCloseable {
     private static final Logger LOG = Logs.of(DataDir.class);
     private static final String LOCK = "LOCK";
     private static final String HAD_LOG = "had-log";
-    private static final String FORCED = "forced";
 
     private final Path data;
     private final Path member;
@@ -283,22 +283,8 @@ public final class DataDir implements AutoCloseable {
         }
     }
 
-    /** Returns the file that exists if the last startup had {@code --force-new-cluster}. */
-    public static Path forcedMark(Path data) {
-        return member(data).resolve(FORCED);
-    }
-
-    /** Records whether this startup has {@code --force-new-cluster}, whose entries must be durable already. */
-    public void rememberForce(boolean given) throws IOException {
-        if (!given) {
-            Files.deleteIfExists(member.resolve(FORCED));
-        } else if (Files.notExists(member.resolve(FORCED))) {
-            DurableFiles.write(member.resolve(FORCED), new byte[0]);
-        }
-    }
-
-    public Path splitBrainMark() {
-        return member.resolve("split-brain");
+    public Marks marks() {
+        return new MarkFiles(member);
     }
 
     /** Returns whether a data directory has run with the autopilot. */
@@ -335,7 +321,7 @@ public final class DataDir implements AutoCloseable {
         try {
             indexFile().delete();
             differences().write(Bytes.EMPTY);
-            Files.deleteIfExists(splitBrainMark());
+            List.of(Marks.ORIGIN, Marks.FORCED, Marks.SPLIT_BRAIN).forEach(marks()::delete);
             for (String engine : StoreFolders.engines(member)) {
                 StoreFolders.delete(member, engine);
             }

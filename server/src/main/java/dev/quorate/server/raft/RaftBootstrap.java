@@ -13,10 +13,7 @@ import dev.quorate.raft.spi.SnapshotMark;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.timeline.Position;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 
 /**
@@ -70,19 +67,6 @@ public record RaftBootstrap(StoredLog log, List<Entry> bootstrap) {
         }
         RaftBootstrap whole = of(initialMembers);
         return new RaftBootstrap(whole.log, whole.bootstrap.subList((int) commit, initialMembers.size()));
-    }
-
-    /**
-     * Returns the initial members if the log has only the entries that create a cluster, and otherwise none. These
-     * entries have term 1; a member is in a later term from its first vote or leader on.
-     */
-    public Set<Long> membersBeforeFirstElection() {
-        return log.state().term() == 1 && log.snapshot().index() == 0
-                ? log.entries().stream()
-                        .filter(entry -> entry.type() == EntryType.CONF_CHANGE)
-                        .map(entry -> ConfChange.decode(entry.data()).nodeId())
-                        .collect(Collectors.toCollection(LinkedHashSet::new))
-                : Set.of();
     }
 
     static Entry change(long term, long index, ConfChange.Type type, long member, Bytes context) {

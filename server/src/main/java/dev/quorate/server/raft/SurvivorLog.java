@@ -135,17 +135,31 @@ public record SurvivorLog(long memberId, long clusterId, StoredLog log, long app
     /** Returns the peer URLs of the members at the end of the log, by id. The store may lack the latest members. */
     public Map<Long, List<String>> peerUrls() {
         Map<Long, List<String>> urls = new TreeMap<>();
-        rows.members().forEach(row -> urls.put(row.id(), row.peerUrls()));
-        for (ConfChange change : changesUpTo(lastIndex())) {
+        rowsAt(lastIndex()).forEach((id, row) -> urls.put(id, row.peerUrls()));
+        return urls;
+    }
+
+    /** Returns the members from which a forced startup would continue. */
+    public List<Member> members() {
+        long index = lastIndexBeforeRemoval();
+        List<Long> learners = membersAt(index).learners();
+        return rowsAt(index).values().stream()
+                .map(row -> new Member(row.id(), row.name(), row.peerUrls(), List.of(), learners.contains(row.id())))
+                .toList();
+    }
+
+    private Map<Long, Member> rowsAt(long index) {
+        Map<Long, Member> members = new TreeMap<>();
+        rows.members().forEach(row -> members.put(row.id(), row));
+        for (ConfChange change : changesUpTo(index)) {
             if (change.type() == ConfChange.Type.REMOVE_NODE) {
-                urls.remove(change.nodeId());
+                members.remove(change.nodeId());
             } else if (!MemberRecords.decodeContext(change.context()).promote()) {
-                urls.put(
-                        change.nodeId(),
-                        MemberRecords.decodeContext(change.context()).member().peerUrls());
+                Member row = MemberRecords.decode(change.context());
+                members.put(change.nodeId(), new Member(change.nodeId(), row.name(), row.peerUrls(), List.of(), false));
             }
         }
-        return urls;
+        return members;
     }
 
     /**

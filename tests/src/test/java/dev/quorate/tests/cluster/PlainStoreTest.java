@@ -7,9 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.Entry;
 import dev.quorate.Quorate;
 import dev.quorate.api.inbound.Cluster;
-import dev.quorate.api.problem.Problem;
-import dev.quorate.api.problem.ProblemCode;
-import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.embed.EmbeddedMember;
@@ -135,23 +132,6 @@ class PlainStoreTest {
     }
 
     @Test
-    void twoRunningStoresKeepServingAndBothReportTheOther() {
-        EmbeddedMember b = formCluster();
-        try (EmbeddedMember alone = start(builder("a").initialCluster("a=" + urls.get("a")))) {
-            Cluster cluster = alone.client().services().cluster();
-            cluster.memberAdd(List.of(url()), true).join(); // so it is no longer a store of one member
-        }
-        EmbeddedMember a = start(builder("a"));
-
-        Conditions.await(
-                "both reports",
-                () -> otherStores(a).size() == 2 && !otherStores(b).isEmpty());
-        assertThat(otherStores(b)).containsExactly("a at " + urls.get("a"));
-        assertThat(a.client().put("still", "running")).isPositive();
-        assertThat(b.client().put("still", "running")).isPositive();
-    }
-
-    @Test
     void aPlainStoreCanStillAddMembersByHand() {
         urls.remove("c");
         runAlone("a");
@@ -164,8 +144,6 @@ class PlainStoreTest {
         EmbeddedMember b = start(builder("b").settings(Map.of("initial-cluster-state", "existing")));
 
         assertThat(b.client().get("owner").map(Entry::text)).contains("a");
-        assertThat(otherStores(a)).isEmpty();
-        assertThat(otherStores(b)).isEmpty();
     }
 
     @Test
@@ -254,13 +232,6 @@ class PlainStoreTest {
         CompletableFuture.allOf(renamed.ready(), launch("b").ready()).join();
         urls.put("c", url());
         assertThat(launch("c").failure().toCompletableFuture()).isNotDone();
-    }
-
-    private static List<String> otherStores(EmbeddedMember member) {
-        return member.client().services().problems().stream()
-                .filter(ProblemCode.MEMBERS_OTHER_STORE::is)
-                .map(Problem::subject)
-                .toList();
     }
 
     private static String url() {

@@ -168,7 +168,8 @@ public final class MemberProblems {
     }
 
     private static Problem skippedForce(boolean leaderless) {
-        String cause = "it has skipped --force-new-cluster, because its last startup had that flag too";
+        String cause =
+                "it has skipped --force-new-cluster, because that flag has acted on its data dir before, or the data dir comes from a restore of several members";
         return leaderless
                 ? ProblemCode.MEMBERS_FORCED
                         .of("quorum", cause + ", and it has no quorum")

@@ -1,14 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.raft.start;
 
+import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
 import dev.quorate.logging.Logs;
+import dev.quorate.member.apply.OldEtcd;
 import dev.quorate.membership.MemberIds;
+import dev.quorate.membership.ServerVersion;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.ConfChange;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.HardState;
+import dev.quorate.raft.spi.PeerCallNames;
+import dev.quorate.schema.VersionsRecord;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InitialCluster;
@@ -17,10 +22,13 @@ import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.config.UrlLists;
 import dev.quorate.server.feature.MemberFeature;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,19 +45,32 @@ import org.jspecify.annotations.Nullable;
  *     leader
  */
 record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Member> known) {
+    /** Timeout for members that may not run yet. */
+    private static final long OPTIONAL_MILLIS = 1_000;
+
+    private static final ServerVersion MIN_CLUSTER_VERSION = new ServerVersion(3, 0, 0);
+    private static final ServerVersion MAX_CLUSTER_VERSION = new ServerVersion(3, 7, 0);
+    private static final ServerVersion NEXT_CLUSTER_VERSION = new ServerVersion(3, 8, 0);
+
     /** Ids of a member and its cluster, unsigned. */
     record Identity(long memberId, long clusterId) {}
 
     /**
-     * Determines the identity and the initial membership.
+     * Determines the identity and the initial membership. It asks each peer once, so that a refusal leaves no files.
      *
+     * @param settings have the members that a discovery has found
      * @throws BootException if the settings contradict each other or the existing cluster
      */
-    static ClusterBootstrap of(LaunchSettings settings, RemoteMembers others) {
-        MemberConfig config = others.discover(settings.config());
-        return config.get(Flags.INITIAL_CLUSTER_STATE) == Flags.ClusterState.NEW
-                ? ofNew(settings.withConfig(config), others)
-                : ofExisting(config, others, settings.config().get(Flags.ALLOW_OLD_ETCD));
+    static ClusterBootstrap of(LaunchSettings settings, PeerSurvey survey) {
+        MemberConfig config = settings.config();
+        if (config.get(Flags.INITIAL_CLUSTER_STATE) != Flags.ClusterState.NEW) {
+            return ofExisting(settings, survey);
+        }
+        ClusterBootstrap cluster = ofNew(config);
+        Directory directory = Directory.empty(cluster);
+        Map<String, PeerAnswer> answers = survey.awaitAll(directory.peerUrls(), OPTIONAL_MILLIS);
+        StartDecision.of(directory, config, settings.program(), answers, false).orThrow();
+        return cluster;
     }
 
     /**
@@ -117,69 +138,75 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
                 + " and --initial-cluster-token that its cluster was bootstrapped with");
     }
 
-    private static ClusterBootstrap ofNew(LaunchSettings settings, RemoteMembers others) {
+    private static ClusterBootstrap ofExisting(LaunchSettings settings, PeerSurvey survey) {
         MemberConfig config = settings.config();
-        ClusterBootstrap newCluster = ofNew(config);
-        long self = newCluster.identity.memberId();
-        for (Member other : newCluster.known) {
-            if (other.id() != self) {
-                others.find(other.peerUrls(), RemoteMembers.OPTIONAL_TIMEOUT_NANOS)
-                        .ifPresent(found -> {
-                            newCluster.checkIsNew(config, found);
-                            StoreGuard.refuseIfPlain(settings, other, found);
-                        });
-            }
-        }
-        return newCluster;
-    }
-
-    private void checkIsNew(MemberConfig config, RemoteMembers.Found found) {
-        Admission.refuseIfStarted(identity.memberId(), found.started());
-        List<String> ownUrls = byName(known, config.name()).peerUrls();
-        Admission.refuseIfAutopilotHas(identity.memberId(), ownUrls, found.members());
-        for (Member member : found.members()) {
-            if (member.id() == identity.memberId() || !member.peerUrls().equals(ownUrls)) {
-                continue;
-            }
-            Admission.refuseIfStarted(member.id(), found.started()); // also in a restored cluster, whose ids differ
-            if (found.clusterId() == identity.clusterId()) {
-                throw new BootException("member " + Long.toHexString(member.id()) + " was added to a running cluster"
-                        + " with the peer URL " + ownUrls.get(0) + ": start it with initial-cluster-state=existing");
-            }
-        }
-    }
-
-    private static ClusterBootstrap ofExisting(MemberConfig config, RemoteMembers others, boolean allowsOldEtcd) {
         InitialCluster cluster = config.seeds();
         checkLocalName(config, cluster);
         checkUnique(cluster);
         List<Member> configured = members(config, cluster);
-        RemoteMembers.Found found = others.find(
-                        urlsOfOthers(
-                                configured, byName(configured, config.name()).id()),
-                        RemoteMembers.REQUIRED_TIMEOUT_NANOS)
+        List<String> urls = PeerSurvey.urlsOfOthers(
+                configured, byName(configured, config.name()).id());
+        Map<String, PeerAnswer> answers = survey.awaitAll(urls, PeerSurvey.REQUIRED_MILLIS);
+        PeerAnswer found = urls.stream()
+                .flatMap(url -> Stream.ofNullable(answers.get(url)))
+                .filter(answer -> answer.silence().isEmpty())
+                .min(Comparator.comparing((PeerAnswer answer) -> !answer.isEstablished())
+                        .thenComparing(answer -> answer.members().isEmpty()))
                 .orElseThrow(ClusterBootstrap::noPeerAnswers);
         if (found.members().isEmpty()) {
             throw new BootException("cannot fetch cluster info from peer urls: failed to get raft cluster member(s)"
                     + " from the given URLs");
         }
         List<Member> matched = match(configured, found);
-        Member self = byName(matched, config.name());
-        // A member with client URLs that has never published them may join: it was left out of a restore.
-        boolean unpublished = !config.publishedUrls().isEmpty()
-                && found.members().stream()
-                        .anyMatch(member ->
-                                member.id() == self.id() && member.clientUrls().isEmpty());
-        if (!unpublished) {
-            Admission.refuseIfStarted(self.id(), found.started());
-        }
-        others.checkVersion(
-                found.members().stream()
-                        .filter(member -> member.id() != self.id())
-                        .toList(),
-                allowsOldEtcd);
+        Identity ids = new Identity(byName(matched, config.name()).id(), found.clusterId());
+        ClusterBootstrap joined = new ClusterBootstrap(ids, List.of(), found.members());
+        StartDecision.of(Directory.empty(joined), config, settings.program(), answers, false)
+                .orThrow();
+        checkVersions(matched, answers, config.get(Flags.ALLOW_OLD_ETCD), survey);
         checkLearners(config, found.members());
-        return new ClusterBootstrap(new Identity(self.id(), found.clusterId()), List.of(), found.members());
+        return joined;
+    }
+
+    /**
+     * Checks that this member supports the version of the cluster. At least one member has to respond.
+     *
+     * @throws BootException if no member responds, the version is not supported, or a member is an {@link OldEtcd}. A
+     *     risky patch release counts only if this would be the first member of Quorate
+     */
+    private static void checkVersions(
+            List<Member> members, Map<String, PeerAnswer> answers, boolean allowsRisk, PeerSurvey survey) {
+        boolean takesRisk = allowsRisk || answers.values().stream().anyMatch(PeerAnswer::isQuorate);
+        List<ServerVersion> versions = new ArrayList<>();
+        Bytes downgrade = Bytes.EMPTY;
+        for (Member member : members) {
+            for (String url : member.peerUrls()) {
+                PeerAnswer answer = answers.get(url);
+                if (answer != null && !answer.versions().isEmpty()) {
+                    OldEtcdGuard.refusal(member.id(), answer, takesRisk).ifPresent(message -> {
+                        throw new BootException(message);
+                    });
+                    Stream.ofNullable(ServerVersion.parse(
+                                    VersionsRecord.decode(answer.versions()).cluster()))
+                            .forEach(versions::add);
+                    downgrade =
+                            downgrade.isEmpty() ? survey.awaitCall(url, PeerCallNames.DOWNGRADE_ENABLED) : downgrade;
+                }
+            }
+        }
+        boolean downgrades = downgrade.toUtf8().strip().equals("true");
+        ServerVersion lowest = downgrades ? NEXT_CLUSTER_VERSION : MIN_CLUSTER_VERSION;
+        ServerVersion highest = downgrades ? NEXT_CLUSTER_VERSION : MAX_CLUSTER_VERSION;
+        boolean fits = versions.stream()
+                .allMatch(version -> version.compareTo(lowest) >= 0 && version.compareTo(highest) <= 0);
+        if (versions.isEmpty() || !fits) {
+            Logs.of(ClusterBootstrap.class)
+                    .atWarn()
+                    .addKeyValue("cluster-versions", versions)
+                    .addKeyValue("minimum-cluster-version-supported", lowest)
+                    .addKeyValue("maximum-cluster-version-supported", highest)
+                    .log("cluster version of remote members is not compatible");
+            throw new BootException("incompatible with current running cluster");
+        }
     }
 
     /** The remedy has a line of its own, because the error is that of etcd. */
@@ -252,19 +279,24 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
                 .orElseThrow();
     }
 
-    private static List<String> urlsOfOthers(List<Member> members, long self) {
-        return members.stream()
-                .filter(member -> member.id() != self)
-                .flatMap(member -> member.peerUrls().stream())
-                .sorted()
-                .toList();
+    /** Returns the text that etcd logs. */
+    private static String describe(PeerAnswer found) {
+        return found.members().stream()
+                .map(member -> "&{ID:" + Long.toHexString(member.id()) + " RaftAttributes:{PeerURLs:["
+                        + String.join(" ", member.peerUrls()) + "] IsLearner:" + member.learner()
+                        + "} Attributes:{Name:" + member.name() + " ClientURLs:["
+                        + String.join(" ", member.clientUrls()) + "]}}")
+                .collect(Collectors.joining(
+                        " ",
+                        "{ClusterID:" + Long.toHexString(found.clusterId()) + " Members:[",
+                        "] RemovedMemberIDs:[]}"));
     }
 
     /**
      * Matches the configured members with those of the existing cluster by peer URL, and returns them with their ids.
      */
-    private static List<Member> match(List<Member> configured, RemoteMembers.Found found) {
-        String problem = "error validating peerURLs " + found + ": ";
+    private static List<Member> match(List<Member> configured, PeerAnswer found) {
+        String problem = "error validating peerURLs " + describe(found) + ": ";
         if (configured.size() != found.members().size()) {
             throw new BootException(problem + "member count is unequal");
         }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.raft.start;
 
-import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Member;
 import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.storage.StorageEngine;
@@ -12,22 +11,18 @@ import dev.quorate.membership.Membership;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.log.WalDamagedException;
-import dev.quorate.raft.spi.PeerCallNames;
-import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.Flags;
-import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.StorageEngines;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Ends the startup beside a running {@link OldEtcd} before the member converts its data directory, so that etcd can
@@ -35,15 +30,13 @@ import java.util.concurrent.TimeUnit;
  */
 final class OldEtcdGuard {
     private final MemberConfig config;
-    private final boolean allowsRisk;
-    private final RemoteMembers remote;
+    private final PeerSurvey survey;
     private boolean asked;
     private boolean refused;
 
-    OldEtcdGuard(LaunchSettings settings, RemoteMembers remote) {
-        config = settings.config();
-        allowsRisk = settings.config().get(Flags.ALLOW_OLD_ETCD);
-        this.remote = remote;
+    OldEtcdGuard(MemberConfig config, PeerSurvey survey) {
+        this.config = config;
+        this.survey = survey;
     }
 
     /** Checks a directory of etcd that Quorate has never locked, without changing a file. */
@@ -88,27 +81,21 @@ final class OldEtcdGuard {
             return;
         }
         asked = true;
-        List<Call> calls = new ArrayList<>();
-        try {
-            for (Member peer : rows.members()) {
-                if (peer.id() != log.memberId()) {
-                    peer.peerUrls()
-                            .forEach(url -> calls.add(new Call(peer.id(), url, send(url, PeerCallNames.VERSION))));
-                }
+        Map<String, PeerAnswer> answers = survey.awaitAll(
+                PeerSurvey.urlsOfOthers(List.copyOf(rows.members()), log.memberId()),
+                TimeUnit.NANOSECONDS.toMillis(OldEtcd.TIMEOUT_NANOS));
+        boolean takesRisk = !switches || config.get(Flags.ALLOW_OLD_ETCD);
+        for (Member peer : rows.members()) {
+            Optional<String> refusal = peer.peerUrls().stream()
+                    .flatMap(url -> Stream.ofNullable(answers.get(url)))
+                    // A restore with etcd 3.4 leaves the rows of the former cluster, which may still run.
+                    .filter(answer -> answer.clusterId() == 0 || answer.clusterId() == log.clusterId())
+                    .flatMap(answer -> refusal(peer.id(), answer, takesRisk).stream())
+                    .findFirst();
+            if (refusal.isPresent()) {
+                refused = true;
+                throw new BootException(refusal.get());
             }
-            for (Call call : calls) {
-                Optional<String> refusal = await(call.answer)
-                        .flatMap(answer -> OldEtcd.refusal(call.peerId, answer.body())
-                                .or(() -> OldEtcd.risk(call.peerId, answer.body())
-                                        .filter(_ -> switches && !allowsRisk)
-                                        .map(OldEtcd::refusalOf)));
-                if (refusal.isPresent() && !isOfOtherCluster(call.url, log.clusterId())) {
-                    refused = true;
-                    throw new BootException(refusal.get());
-                }
-            }
-        } finally {
-            calls.forEach(call -> call.answer.cancel(false));
         }
     }
 
@@ -116,25 +103,10 @@ final class OldEtcdGuard {
         return refused;
     }
 
-    /** A restore with etcd 3.4 leaves the rows of the former cluster, which may still run. */
-    private boolean isOfOtherCluster(String url, long clusterId) {
-        return await(send(url, PeerCallNames.MEMBERS))
-                .filter(answer -> answer.clusterId() != clusterId)
-                .isPresent();
+    static Optional<String> refusal(long peerId, PeerAnswer answer, boolean takesRisk) {
+        return OldEtcd.refusal(peerId, answer.versions())
+                .or(() -> OldEtcd.risk(peerId, answer.versions())
+                        .filter(_ -> !takesRisk)
+                        .map(OldEtcd::refusalOf));
     }
-
-    private CompletableFuture<Answer> send(String url, String name) {
-        return remote.send(url, name, Bytes.EMPTY, OldEtcd.TIMEOUT_NANOS)
-                .orTimeout(OldEtcd.TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
-    }
-
-    private Optional<Answer> await(CompletableFuture<Answer> call) {
-        try {
-            return Optional.of(remote.await(call));
-        } catch (CompletionException unanswered) {
-            return Optional.empty();
-        }
-    }
-
-    private record Call(long peerId, String url, CompletableFuture<Answer> answer) {}
 }

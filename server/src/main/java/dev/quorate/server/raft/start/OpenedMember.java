@@ -10,7 +10,6 @@ import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.ConsensusStatus;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.config.FeatureGate;
-import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.DifferencesFile;
@@ -26,8 +25,8 @@ import dev.quorate.server.timeline.io.TimelineFile;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The part of the startup that follows once storage and peer transport are open: it restores the member, and starts
@@ -80,9 +79,6 @@ final class OpenedMember implements StartupSequence.Opened {
         });
         host.restored(member);
         machine.checkPeersReachable(stored, member);
-        if (member.settings().launch().embedded()) {
-            StoreGuard.refuseIfMisplaced(stored);
-        }
         TimelineExchange exchange = parts.own(new TimelineExchange(
                 timeline,
                 new Cluster(member, node),
@@ -97,51 +93,31 @@ final class OpenedMember implements StartupSequence.Opened {
         if (stored.hasLog() && config.isEnabled(FeatureGate.INITIAL_CORRUPT_CHECK)) {
             machine.checkHashes(stored, member);
         }
-        LostDataGuard.install(
-                stored,
-                start.log(),
-                member,
-                ports.peers().transport(),
-                ports.environment().faults());
         stored.prepareTimeline(timeline, start, machine::updateLineage);
         host.dispatchWatches(member);
         return parts.own(stored.openLog(member, volume.segmentBytes(), machine.logMetrics()));
     }
 
     @Override
-    public RaftNode startRaft(MemberAssembly assembly, StoredLog content, RaftLog log, Set<Long> asked)
+    public RaftNode startRaft(MemberAssembly assembly, StoredLog content, RaftLog log, CompletionStage<?> admission)
             throws IOException {
         V2Filter state =
                 machine.filterV2Data(assembly.member(), ports.environment().faults());
         DataDir data = stored.dataDir();
-        if (data != null) {
-            data.rememberForce(config.get(Flags.FORCE_NEW_CLUSTER)
-                    || assembly.member().settings().launch().skipsForce());
-        }
         assembly.member()
                 .loadDifferences(
                         data == null ? new DifferencesFile(null) : data.differences(),
                         content.snapshot().index());
         machine.releasePeerPorts();
-        CompletableFuture<Void> admission = Admission.await(
-                stored.identity(),
-                asked,
-                config.get(Flags.INITIAL_ADVERTISE_PEER_URLS),
-                ports.peers(),
-                ports.environment());
-        StoreGuard guard = parts.own(new StoreGuard(stored, asked, machine.remote(), ports, assembly.member()));
-        CompletableFuture<Void> cleared = guard.install(admission, host.waits());
         LogLimits limits = volume.fit(
                         StoredMember.logLimits(config, ports.environment().memory()))
                 .with(volume.roomBeside(ports.engine(), stored.walVolume()));
-        node.complete(parts.own(assembly.startRaft(content, log, limits, state, cleared)));
-        guard.start();
+        node.complete(parts.own(assembly.startRaft(content, log, limits, state, admission)));
         return node.join();
     }
 
     @Override
     public void started(Member member, RaftLog log) {
-        Admission.confirmToPeers(stored.identity(), member::membersForPeers, ports.peers(), ports.environment());
         host.started(member, volume);
         member.stallDetector().watch("raft_ticks", host.threads().ticks());
         DataDir data = stored.dataDir();

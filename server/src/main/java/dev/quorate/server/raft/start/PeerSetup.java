@@ -29,13 +29,11 @@ final class PeerSetup {
     private static final String MIN_CLUSTER_VERSION = "3.0.0";
 
     private final MemberConfig config;
-    private final Adapters adapters;
     private final ReservedPorts ports;
     private final @Nullable PeerTransportProvider provider;
 
     PeerSetup(MemberConfig config, Adapters adapters, ReservedPorts ports) {
         this.config = config;
-        this.adapters = adapters;
         this.ports = ports;
         provider = config.get(Flags.LISTEN_PEER_URLS).isEmpty()
                 ? null
@@ -60,7 +58,7 @@ final class PeerSetup {
 
     RemoteMembers remoteMembers(@Nullable PeerTls tls, StartWaits waits) {
         long requestNanos = TimeUnit.MILLISECONDS.toNanos(config.requestTimeoutMillis());
-        return new RemoteMembers(provider, tls, sockets(), requestNanos, adapters, waits);
+        return new RemoteMembers(provider, tls, sockets(), requestNanos, waits);
     }
 
     /** Opens a transport that does not listen yet. The caller closes it. */

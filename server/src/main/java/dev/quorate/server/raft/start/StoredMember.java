@@ -31,6 +31,8 @@ import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
+import dev.quorate.server.datadir.MarkFiles;
+import dev.quorate.server.datadir.Marks;
 import dev.quorate.server.datadir.MemberRows;
 import dev.quorate.server.datadir.StorageEngines;
 import dev.quorate.server.datadir.Volume;
@@ -206,23 +208,38 @@ record StoredMember(
         return received;
     }
 
-    /**
-     * Returns the log to start with.
-     *
-     * @param applied last entry whose effect the storage holds
-     * @param stored the Raft configuration in the storage
-     */
-    RaftBootstrap raftBootstrap(long applied, ConfState stored) {
+    Marks marks() {
+        return dataDir == null ? new MarkFiles(null) : dataDir.marks();
+    }
+
+    /** Returns the initial members if the log lacks some of their entries, and otherwise none. */
+    List<Member> unwrittenMembers() {
         WalContent log = content;
         if (log == null) {
-            return RaftBootstrap.of(Objects.requireNonNull(bootstrap).initialMembers());
+            return Objects.requireNonNull(bootstrap).initialMembers();
         }
         if (isBlank(log) && (bootstrap != null || config.get(Flags.INITIAL_CLUSTER_STATE) == Flags.ClusterState.NEW)) {
             // The process was killed after it had created the log and before the first entry.
             ClusterBootstrap again = bootstrap != null ? bootstrap : ClusterBootstrap.ofNew(config);
             if (again.identity().equals(identity())) {
-                return RaftBootstrap.of(again.initialMembers());
+                return again.initialMembers();
             }
+        }
+        return ClusterBootstrap.membersOfTornLog(
+                config, identity(), RaftBootstrap.of(log).log());
+    }
+
+    /**
+     * Returns the log to start with.
+     *
+     * @param applied last entry whose effect the storage holds
+     * @param stored the Raft configuration in the storage
+     * @param initial the initial members, whose entries are added if the log lacks them
+     */
+    RaftBootstrap raftBootstrap(long applied, ConfState stored, List<Member> initial) {
+        WalContent log = content;
+        if (log == null) {
+            return RaftBootstrap.of(initial);
         }
         log.requireEntry(applied);
         SnapshotMark mark = log.snapshot();
@@ -231,7 +248,9 @@ record StoredMember(
             mark = new SnapshotMark(mark.index(), mark.term(), stored);
             log = new WalContent(log.memberId(), log.clusterId(), mark, log.entries(), log.state(), log.end());
         }
-        return forcesAsEtcd() ? forceNewCluster(survivorLog(log)) : RaftBootstrap.of(log);
+        return forcesAsEtcd() && initial.isEmpty()
+                ? forceNewCluster(survivorLog(log))
+                : RaftBootstrap.of(log).completedWith(initial);
     }
 
     /** With the autopilot, a forced recovery has replaced the log before the member starts. */

@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.model.Member;
-import dev.quorate.api.platform.Adapters;
-import dev.quorate.member.runtime.StartWaits;
 import dev.quorate.raft.spi.PeerCallNames;
-import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InitialCluster;
@@ -45,10 +42,7 @@ class ClusterBootstrapTest {
     }
 
     private ClusterBootstrap found(MemberConfig config) {
-        return ClusterBootstrap.of(
-                LaunchSettings.of(config),
-                new RemoteMembers(
-                        peers, null, PeerSockets.DEFAULTS, 1_000_000_000L, Adapters.INSTALLED, new StartWaits()));
+        return ClusterBootstrap.of(LaunchSettings.of(config), peers.survey());
     }
 
     private void refuses(MemberConfig config, String message) {
@@ -125,7 +119,7 @@ class ClusterBootstrapTest {
                 CLUSTER,
                 "[{\"id\":8634260996663806492,\"peerURLs\":[\"" + B_URL + "\"],\"name\":\"b\"}]");
         assertThat(found(member("b", B_URL, THREE)).identity().memberId()).isEqualTo(B);
-        assertThat(peers.asked).containsExactly(A_URL + " members", C_URL + " members");
+        assertThat(peers.asked).contains(A_URL + " members", C_URL + " members");
     }
 
     @Test
@@ -252,14 +246,10 @@ class ClusterBootstrapTest {
         peers.answer(B_URL, PeerCallNames.VERSION, 7, version.formatted(old));
         assertThatThrownBy(() -> found(config))
                 .hasMessageContainingAll("member 5 runs etcd " + old, fixed, "--allow-old-etcd", "Kubernetes");
-        RemoteMembers remote =
-                new RemoteMembers(peers, null, PeerSockets.DEFAULTS, 1, Adapters.INSTALLED, new StartWaits());
-        assertThat(ClusterBootstrap.of(LaunchSettings.of(config.with(Flags.ALLOW_OLD_ETCD, true)), remote)
-                        .identity()
-                        .memberId())
+        assertThat(found(config.with(Flags.ALLOW_OLD_ETCD, true)).identity().memberId())
                 .isEqualTo(4);
 
-        peers.answer(C_URL, StoreGuard.CALL, 7, "");
+        peers.answer(C_URL, PeerAnswer.STANDING_CALL, 7, "MEMBER 7 6 0 c");
         assertThat(found(config).identity().memberId()).isEqualTo(4);
     }
 }

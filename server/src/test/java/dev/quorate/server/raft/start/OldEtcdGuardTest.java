@@ -5,19 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.api.model.Member;
-import dev.quorate.api.platform.Adapters;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.WriteBatch;
-import dev.quorate.member.runtime.StartWaits;
 import dev.quorate.membership.Membership;
 import dev.quorate.membership.MembershipChange;
 import dev.quorate.raft.log.Wal;
 import dev.quorate.raft.spi.PeerCallNames;
-import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.Flags;
-import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
 import dev.quorate.server.datadir.StorageEngines;
@@ -60,13 +56,10 @@ class OldEtcdGuardTest {
     }
 
     private void check(MemberConfig config) {
-        RemoteMembers remote =
-                new RemoteMembers(peers, null, PeerSockets.DEFAULTS, 1, Adapters.INSTALLED, new StartWaits());
         try (DataDir directory = DataDir.open(data, null);
                 StorageEngine engine = StorageEngines.named("h2").open(directory.store("h2"), Buckets.ALL)) {
             var log = Wal.read(directory.wal(), Long.MAX_VALUE, 0).orElseThrow();
-            new OldEtcdGuard(LaunchSettings.of(config), remote)
-                    .check(new StoredMember(config, engine, directory, log, null));
+            new OldEtcdGuard(config, peers.survey()).check(new StoredMember(config, engine, directory, log, null));
         }
     }
 
@@ -84,7 +77,7 @@ class OldEtcdGuardTest {
         store("3.4.0");
         peers.answer(PEER, PeerCallNames.VERSION, 0, answer);
         check(MemberConfig.DEFAULTS);
-        assertThat(peers.asked).containsExactly(ABSENT + " version", PEER + " version");
+        assertThat(peers.asked).contains(ABSENT + " members", PEER + " version");
     }
 
     @Test

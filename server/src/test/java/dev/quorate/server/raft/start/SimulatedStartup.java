@@ -3,12 +3,14 @@ package dev.quorate.server.raft.start;
 
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.member.app.Member;
+import dev.quorate.member.runtime.StartWaits;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.node.RaftNode;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
+import dev.quorate.server.datadir.Marks;
 import dev.quorate.server.datadir.Volume;
 import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.feature.RestoredMember;
@@ -17,8 +19,8 @@ import dev.quorate.server.raft.RaftBootstrap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Lets the simulation run the {@link StartupSequence}, whose types are not public. */
@@ -69,8 +71,23 @@ public final class SimulatedStartup {
         }
 
         @Override
-        public ClusterBootstrap findCluster() {
-            return ClusterBootstrap.ofNew(config);
+        public PeerSurvey survey() {
+            return new ScriptedPeers().survey();
+        }
+
+        @Override
+        public StartWaits waits() {
+            return new StartWaits();
+        }
+
+        @Override
+        public MemberConfig discover(MemberConfig given) {
+            return given;
+        }
+
+        @Override
+        public Marks marks(StoredMember stored) {
+            return stored.marks();
         }
 
         @Override
@@ -100,7 +117,7 @@ public final class SimulatedStartup {
         public void started(Member member, RaftLog log) {}
 
         @Override
-        public RaftNode startRaft(MemberAssembly assembly, StoredLog content, RaftLog log, Set<Long> asked)
+        public RaftNode startRaft(MemberAssembly assembly, StoredLog content, RaftLog log, CompletionStage<?> admission)
                 throws IOException {
             return host.startRaft(assembly, content, log);
         }
