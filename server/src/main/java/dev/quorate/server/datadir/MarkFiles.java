@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** @param member the directory of the files; null for a member in memory, which keeps none */
+/** The marks in the directory {@code member}, which is null for a member in memory. */
 @API(status = API.Status.INTERNAL)
 public record MarkFiles(@Nullable Path member) implements Marks {
     @Override
