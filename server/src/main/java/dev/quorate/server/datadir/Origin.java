@@ -23,7 +23,7 @@ public record Origin(String text) {
         return new Origin(FORCED + config.name() + " " + config.seeds());
     }
 
-    /** @param countsAsForced whether the first startup skips {@code --force-new-cluster} */
+    /** Records a restore. If it counts as forced, the first startup skips {@code --force-new-cluster}. */
     public static void recordRestore(Marks marks, boolean countsAsForced) {
         marks.write(Marks.ORIGIN, RESTORED.text);
         if (countsAsForced) {
