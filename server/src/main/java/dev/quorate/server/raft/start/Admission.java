@@ -14,6 +14,8 @@ import dev.quorate.raft.spi.PeerCallNames;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.boot.BootException;
+import dev.quorate.server.config.LaunchSettings;
+import dev.quorate.server.raft.start.StartDecision.Force;
 import dev.quorate.server.raft.start.StartDecision.Outcome;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -41,7 +42,7 @@ final class Admission implements ProblemList.Journal {
     private static final String CONFIRM = "confirm-new-member";
 
     private final Directory directory;
-    private final Function<Map<String, PeerAnswer>, StartDecision> decide;
+    private final LaunchSettings settings;
     private final Peers peers;
     private final Environment environment;
     private final AsyncDelays delays;
@@ -51,18 +52,14 @@ final class Admission implements ProblemList.Journal {
     private volatile StartDecision decision;
 
     /** Called before the peer transport starts. */
-    Admission(
-            Directory directory,
-            Function<Map<String, PeerAnswer>, StartDecision> decide,
-            Peers peers,
-            Environment environment) {
+    Admission(Directory directory, LaunchSettings settings, Peers peers, Environment environment) {
         this.directory = directory;
-        this.decide = decide;
+        this.settings = settings;
         this.peers = peers;
         this.environment = environment;
         delays = new AsyncDelays(environment.timer());
-        decision = decide.apply(answers).orThrow();
-        if (decision.outcome() == Outcome.START) {
+        decision = decide(answers);
+        if (decision.outcome() == Outcome.START || decision.force() == Force.UNDECIDED) { // the flag has acted already
             admitted.complete(null);
         } else {
             peers.calls().handle(CONFIRM, request -> delays.afterMillis(0).thenApply(_ -> confirmed(request)));
@@ -91,6 +88,10 @@ final class Admission implements ProblemList.Journal {
                 .problems()
                 .watch(() -> admitted.isDone() || survey.millis() < reportAt ? List.of() : List.of(problem()), this);
         var _ = survey.ask(directory.peerUrls(), TIMEOUT_MILLIS, this::update);
+    }
+
+    private StartDecision decide(Map<String, PeerAnswer> known) {
+        return StartDecision.of(directory, settings.config(), settings.program(), known, true);
     }
 
     private Problem problem() {
@@ -133,7 +134,7 @@ final class Admission implements ProblemList.Journal {
                 new PeerAnswer("", directory.ids().clusterId(), directory.members(), Set.of(), Bytes.EMPTY, "");
         confirmed.forEach(
                 url -> all.merge(url, unasked, (asked, _) -> asked.silence().isEmpty() ? asked : unasked));
-        decision = decide.apply(all);
+        decision = decide(all);
         if (decision.outcome() == Outcome.START) {
             admitted.complete(null);
         } else if (decision.outcome() == Outcome.REFUSE) {

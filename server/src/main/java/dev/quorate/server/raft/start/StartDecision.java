@@ -68,8 +68,7 @@ record StartDecision(Outcome outcome, Force force, String cause, String remedy) 
     /** How long the flag waits for the answers of the voters. */
     static final long FORCE_WAIT_MILLIS = 2_000;
 
-    static final StartDecision START = new StartDecision(Outcome.START, Force.NONE, "", "");
-
+    private static final StartDecision START = new StartDecision(Outcome.START, Force.NONE, "", "");
     private static final String REPLACE = "replace this member with \"member remove\" and \"member add\", and start it"
             + " on an empty data dir with initial-cluster-state=existing";
 
@@ -247,7 +246,7 @@ record StartDecision(Outcome outcome, Force force, String cause, String remedy) 
             Optional<Member> successor = ownAnswers()
                     .flatMap(answer -> answer.members().stream())
                     .filter(row -> row.id() != self && row.peerUrls().equals(own))
-                    .min(Comparator.comparing(Member::id));
+                    .min(Comparator.comparingLong(Member::id));
             if (successor.isPresent()) {
                 long id = successor.get().id();
                 return ownAnswers().anyMatch(answer -> answer.started().contains(id))

@@ -4,6 +4,7 @@ package dev.quorate.server.raft.start;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.logging.Logs;
 import dev.quorate.member.app.Member;
+import dev.quorate.member.runtime.Environment;
 import dev.quorate.member.runtime.LogKind;
 import dev.quorate.member.runtime.MemberSettings;
 import dev.quorate.member.runtime.StartWaits;
@@ -167,14 +168,8 @@ final class StartupSequence {
         features.forEach(feature -> feature.attach(restored));
         RaftBootstrap start = prepareLog(member, peers);
         Origin origin = force == Force.ACT ? Origin.forcedWith(settings.config()) : directory.origin();
-        LostDataGuard.install(
-                ids,
-                origin,
-                marks,
-                start.log(),
-                member,
-                peers.transport(),
-                opened.ports().environment().faults());
+        Environment environment = opened.ports().environment();
+        LostDataGuard.install(ids, origin, marks, start.log(), member, peers.transport(), environment.faults());
         if (force != Force.ACT) {
             record(origin); // before the first entries, or the flag would act on them after a crash
         }
@@ -186,26 +181,17 @@ final class StartupSequence {
             record(origin); // after the forced entries, or a crash would skip them
         }
         CompletableFuture<RaftNode> node = new CompletableFuture<>();
+        boolean wasNew = origin.equals(Origin.EMPTY) && start.log().state().term() <= 1;
         peers.calls().handle(PeerAnswer.STANDING_CALL, _ -> {
-            long term = Math.max(
-                    start.log().state().term(),
-                    node.isDone() ? node.join().status().term() : 0);
-            return CompletableFuture.completedFuture(
-                    Bytes.utf8(PeerAnswer.standing(ids, origin.equals(Origin.EMPTY) && term <= 1)));
+            boolean isNew = wasNew && (!node.isDone() || node.join().status().term() <= 1);
+            return CompletableFuture.completedFuture(Bytes.utf8(PeerAnswer.standing(ids, isNew)));
         });
-        Admission admission = new Admission(
-                directory, this::decideAdmission, peers, opened.ports().environment());
+        Admission admission = new Admission(directory, settings, peers, environment);
         node.complete(opened.startRaft(assembly, start.log(), log, admission.admitted()));
         assembly.join(node.join());
         admission.start(ports.survey(), ports.waits(), member::membersForPeers);
         opened.started(member, log);
         return new Started(member, node.join(), features);
-    }
-
-    private StartDecision decideAdmission(Map<String, PeerAnswer> answers) {
-        return force == Force.ACT
-                ? StartDecision.START
-                : StartDecision.of(directory, settings.config(), settings.program(), answers, true);
     }
 
     private void record(Origin origin) {
