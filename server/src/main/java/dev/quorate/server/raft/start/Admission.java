@@ -15,7 +15,6 @@ import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.schema.MemberRecords;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.LaunchSettings;
-import dev.quorate.server.raft.start.StartDecision.Force;
 import dev.quorate.server.raft.start.StartDecision.Outcome;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,15 +50,15 @@ final class Admission implements ProblemList.Journal {
     private Map<String, PeerAnswer> answers = Map.of(); // confined to the timer thread
     private volatile StartDecision decision;
 
-    /** Called before the peer transport starts. */
-    Admission(Directory directory, LaunchSettings settings, Peers peers, Environment environment) {
+    /** Called before the peer transport starts, with the decision that was taken until then. */
+    Admission(Directory directory, LaunchSettings settings, StartDecision first, Peers peers, Environment environment) {
         this.directory = directory;
         this.settings = settings;
         this.peers = peers;
         this.environment = environment;
         delays = new AsyncDelays(environment.timer());
-        decision = decide(answers);
-        if (decision.outcome() == Outcome.START || decision.force() == Force.UNDECIDED) { // the flag has acted already
+        decision = first;
+        if (first.outcome() == Outcome.START) {
             admitted.complete(null);
         } else {
             peers.calls().handle(CONFIRM, request -> delays.afterMillis(0).thenApply(_ -> confirmed(request)));
@@ -88,10 +87,6 @@ final class Admission implements ProblemList.Journal {
                 .problems()
                 .watch(() -> admitted.isDone() || survey.millis() < reportAt ? List.of() : List.of(problem()), this);
         var _ = survey.ask(directory.peerUrls(), TIMEOUT_MILLIS, this::update);
-    }
-
-    private StartDecision decide(Map<String, PeerAnswer> known) {
-        return StartDecision.of(directory, settings.config(), settings.program(), known, true);
     }
 
     private Problem problem() {
@@ -134,7 +129,7 @@ final class Admission implements ProblemList.Journal {
                 new PeerAnswer("", directory.ids().clusterId(), directory.members(), Set.of(), Bytes.EMPTY, "");
         confirmed.forEach(
                 url -> all.merge(url, unasked, (asked, _) -> asked.silence().isEmpty() ? asked : unasked));
-        decision = decide(all);
+        decision = StartDecision.of(directory, settings.config(), settings.program(), all, true);
         if (decision.outcome() == Outcome.START) {
             admitted.complete(null);
         } else if (decision.outcome() == Outcome.REFUSE) {

@@ -84,7 +84,7 @@ final class PeerSurvey implements AutoCloseable {
         return inquiry.result;
     }
 
-    /** Blocks until each URL has a result, and these are enough. */
+    /** Blocks until the results are enough. */
     Map<String, PeerAnswer> await(List<String> urls, long timeoutMillis, Predicate<Map<String, PeerAnswer>> isEnough) {
         return urls.isEmpty() ? Map.of() : network.await(ask(urls, timeoutMillis, isEnough));
     }

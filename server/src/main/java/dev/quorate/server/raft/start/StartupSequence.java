@@ -109,7 +109,7 @@ final class StartupSequence {
     private final Marks marks;
     private final List<dev.quorate.api.model.Member> initialMembers; // empty unless the log may lack their entries
     private final Directory directory;
-    private final Force force;
+    private final StartDecision decision;
     private final LaunchSettings settings; // without a flag that is skipped
     private final StoredMember stored;
 
@@ -127,8 +127,8 @@ final class StartupSequence {
         var founders = known.map(KnownCluster::founders).orElse(List.of());
         initialMembers = founders.isEmpty() ? found.unwrittenMembers() : founders;
         directory = Directory.read(found, marks, founders.isEmpty() ? initialMembers : List.of(), !founders.isEmpty());
-        force = decideForce();
-        settings = force == Force.SKIP ? given.withSkippedForce() : given;
+        decision = decide();
+        settings = decision.force() == Force.SKIP ? given.withSkippedForce() : given;
         stored = new StoredMember(
                 settings.config(), found.engine(), found.dataDir(), found.content(), found.bootstrap());
     }
@@ -138,21 +138,23 @@ final class StartupSequence {
         return new StartupSequence(settings, features, ports).start();
     }
 
-    private Force decideForce() {
+    /** Waits only for the answers on which {@code --force-new-cluster} depends. */
+    private StartDecision decide() {
         PeerSurvey survey = ports.survey();
         long end = survey.millis() + StartDecision.FORCE_WAIT_MILLIS;
         Function<Map<String, PeerAnswer>, StartDecision> decide = answers ->
                 StartDecision.of(directory, given.config(), given.program(), answers, survey.millis() >= end);
-        StartDecision decision = decide.apply(Map.of());
-        if (decision.force() == Force.UNDECIDED) {
-            ports.waits().setAwaited(decision.cause());
-            decision = decide.apply(survey.await(
-                    directory.peerUrls(),
-                    StartDecision.FORCE_WAIT_MILLIS,
-                    answers -> decide.apply(answers).force() != Force.UNDECIDED));
-            ports.waits().setAwaited("");
+        StartDecision first = decide.apply(Map.of());
+        if (first.force() != Force.UNDECIDED) {
+            return first.orThrow();
         }
-        return decision.orThrow().force();
+        ports.waits().setAwaited(first.cause());
+        Map<String, PeerAnswer> answers = survey.await(
+                directory.peerUrls(),
+                StartDecision.FORCE_WAIT_MILLIS,
+                known -> decide.apply(known).force() != Force.UNDECIDED);
+        ports.waits().setAwaited("");
+        return decide.apply(answers).orThrow();
     }
 
     private Started start() throws IOException {
@@ -167,17 +169,18 @@ final class StartupSequence {
         RestoredMember restored = opened.restored(member);
         features.forEach(feature -> feature.attach(restored));
         RaftBootstrap start = prepareLog(member, peers);
-        Origin origin = force == Force.ACT ? Origin.forcedWith(settings.config()) : directory.origin();
+        boolean forces = decision.force() == Force.ACT;
+        Origin origin = forces ? Origin.forcedWith(settings.config()) : directory.origin();
         Environment environment = opened.ports().environment();
         LostDataGuard.install(ids, origin, marks, start.log(), member, peers.transport(), environment.faults());
-        if (force != Force.ACT) {
+        if (!forces) {
             record(origin); // before the first entries, or the flag would act on them after a crash
         }
         RaftLog log = opened.openLog(member, start);
         if (!start.bootstrap().isEmpty()) {
             log.append(start.bootstrap(), start.log().state());
         }
-        if (force == Force.ACT) {
+        if (forces) {
             record(origin); // after the forced entries, or a crash would skip them
         }
         CompletableFuture<RaftNode> node = new CompletableFuture<>();
@@ -186,7 +189,7 @@ final class StartupSequence {
             boolean isNew = wasNew && (!node.isDone() || node.join().status().term() <= 1);
             return CompletableFuture.completedFuture(Bytes.utf8(PeerAnswer.standing(ids, isNew)));
         });
-        Admission admission = new Admission(directory, settings, peers, environment);
+        Admission admission = new Admission(directory, settings, decision, peers, environment);
         node.complete(opened.startRaft(assembly, start.log(), log, admission.admitted()));
         assembly.join(node.join());
         admission.start(ports.survey(), ports.waits(), member::membersForPeers);
