@@ -48,6 +48,9 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
     /** Timeout for members that may not run yet. */
     private static final long OPTIONAL_MILLIS = 1_000;
 
+    /** That answer needs a quorum, which a cluster lacks until its second voter has joined. */
+    private static final long DOWNGRADE_MILLIS = 5_000;
+
     private static final ServerVersion MIN_CLUSTER_VERSION = new ServerVersion(3, 0, 0);
     private static final ServerVersion MAX_CLUSTER_VERSION = new ServerVersion(3, 7, 0);
     private static final ServerVersion NEXT_CLUSTER_VERSION = new ServerVersion(3, 8, 0);
@@ -188,8 +191,9 @@ record ClusterBootstrap(Identity identity, List<Member> initialMembers, List<Mem
                     Stream.ofNullable(ServerVersion.parse(
                                     VersionsRecord.decode(answer.versions()).cluster()))
                             .forEach(versions::add);
-                    downgrade =
-                            downgrade.isEmpty() ? survey.awaitCall(url, PeerCallNames.DOWNGRADE_ENABLED) : downgrade;
+                    downgrade = downgrade.isEmpty()
+                            ? survey.awaitCall(url, PeerCallNames.DOWNGRADE_ENABLED, DOWNGRADE_MILLIS)
+                            : downgrade;
                 }
             }
         }

@@ -95,10 +95,10 @@ final class PeerSurvey implements AutoCloseable {
     }
 
     /** Blocks for one call. Returns no bytes if it fails. */
-    Bytes awaitCall(String url, String name) {
-        Inquiry inquiry = new Inquiry(REQUIRED_MILLIS, _ -> true);
+    Bytes awaitCall(String url, String name, long timeoutMillis) {
+        Inquiry inquiry = new Inquiry(timeoutMillis, _ -> true);
         try {
-            return network.await(inquiry.call(url, name, REQUIRED_MILLIS)
+            return network.await(inquiry.call(url, name, timeoutMillis)
                     .thenApply(Answer::body)
                     .exceptionally(_ -> Bytes.EMPTY));
         } finally {
