@@ -284,7 +284,7 @@ public final class DataDir implements AutoCloseable {
     }
 
     public Marks marks() {
-        return new MarkFiles(member);
+        return new Marks.InDirectory(member);
     }
 
     /** Returns whether a data directory has run with the autopilot. */

@@ -5,7 +5,6 @@ import dev.quorate.api.model.Member;
 import dev.quorate.logging.Logs;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.server.datadir.Marks;
-import dev.quorate.server.datadir.Origin;
 import dev.quorate.server.raft.SurvivorLog;
 import java.util.List;
 import java.util.Optional;

@@ -11,7 +11,6 @@ import dev.quorate.raft.spi.EntryType;
 import dev.quorate.raft.spi.PeerTransport;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.datadir.Marks;
-import dev.quorate.server.datadir.Origin;
 import java.util.List;
 
 /**

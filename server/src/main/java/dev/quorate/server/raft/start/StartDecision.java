@@ -6,7 +6,6 @@ import dev.quorate.api.platform.OwnDefault;
 import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.datadir.Origin;
 import dev.quorate.server.raft.SurvivorLog;
 import dev.quorate.server.raft.start.Directory.Stage;
 import java.util.Collections;

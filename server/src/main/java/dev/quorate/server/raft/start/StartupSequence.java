@@ -22,7 +22,6 @@ import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.Marks;
-import dev.quorate.server.datadir.Origin;
 import dev.quorate.server.datadir.V2Entry;
 import dev.quorate.server.feature.MemberFeature;
 import dev.quorate.server.feature.MemberFeature.KnownCluster;

@@ -31,7 +31,6 @@ import dev.quorate.server.boot.BootException;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.DataDir;
-import dev.quorate.server.datadir.MarkFiles;
 import dev.quorate.server.datadir.Marks;
 import dev.quorate.server.datadir.MemberRows;
 import dev.quorate.server.datadir.StorageEngines;
@@ -209,7 +208,7 @@ record StoredMember(
     }
 
     Marks marks() {
-        return dataDir == null ? new MarkFiles(null) : dataDir.marks();
+        return dataDir == null ? new Marks.InDirectory(null) : dataDir.marks();
     }
 
     /** Returns the initial members if the log lacks some of their entries, and otherwise none. */

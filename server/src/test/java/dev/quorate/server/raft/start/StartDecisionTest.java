@@ -8,7 +8,6 @@ import dev.quorate.api.model.Member;
 import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.InitialCluster;
 import dev.quorate.server.config.MemberConfig;
-import dev.quorate.server.datadir.Origin;
 import dev.quorate.server.raft.start.ClusterBootstrap.Identity;
 import dev.quorate.server.raft.start.Directory.Stage;
 import java.util.HashMap;
