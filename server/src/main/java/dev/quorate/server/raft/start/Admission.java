@@ -61,7 +61,11 @@ final class Admission implements ProblemList.Journal {
         if (first.outcome() == Outcome.START) {
             admitted.complete(null);
         } else {
-            peers.calls().handle(CONFIRM, request -> delays.afterMillis(0).thenApply(_ -> confirmed(request)));
+            peers.calls()
+                    .handle(
+                            CONFIRM,
+                            request -> CompletableFuture.completedFuture(request)
+                                    .thenApplyAsync(this::confirmed, environment.timer()));
         }
     }
 

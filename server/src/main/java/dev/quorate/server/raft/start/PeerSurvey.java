@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -45,6 +46,7 @@ final class PeerSurvey implements AutoCloseable {
     private final Network network;
     private final Clock clock;
     private final AsyncDelays delays;
+    private final Executor timer;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     interface Network {
@@ -58,6 +60,7 @@ final class PeerSurvey implements AutoCloseable {
     PeerSurvey(Network network, Clock clock, ScheduledExecutorService timer) {
         this.network = network;
         this.clock = clock;
+        this.timer = timer;
         delays = new AsyncDelays(timer);
     }
 
@@ -132,7 +135,7 @@ final class PeerSurvey implements AutoCloseable {
         void repeat(String url, long pauseMillis) {
             var _ = delays.afterMillis(pauseMillis)
                     .thenCompose(_ -> probe(url))
-                    .thenCompose(answer -> delays.afterMillis(0).thenRun(() -> accept(url, answer, pauseMillis)))
+                    .thenAcceptAsync(answer -> accept(url, answer, pauseMillis), timer)
                     .exceptionally(failure -> {
                         result.completeExceptionally(failure);
                         return null;
@@ -183,27 +186,30 @@ final class PeerSurvey implements AutoCloseable {
 
         /** A call must not begin on the thread of another one. A transport may grant its timeout to several steps. */
         private CompletableFuture<Answer> call(String url, String name, long leftMillis) {
-            return delays.afterMillis(0).thenCompose(_ -> {
-                if (result.isDone()) {
-                    return new CompletableFuture<>();
-                }
-                CompletableFuture<Answer> call =
-                        network.ask(url, name, Bytes.EMPTY, TimeUnit.MILLISECONDS.toNanos(leftMillis));
-                long began = millis();
-                calls.put(url, call);
-                if (result.isDone()) {
-                    call.cancel(false);
-                }
-                var _ = delays.afterMillis(leftMillis)
-                        .thenRun(() -> call.completeExceptionally(
-                                new PeerCallException(Reason.UNKNOWN_OUTCOME, "no answer in time")));
-                return call.exceptionallyCompose(failure -> {
-                    long took = millis() - began;
-                    return Math.min(took, leftMillis - took) >= SLOW_FAILURE_MILLIS
-                            ? call(url, name, leftMillis - took)
-                            : CompletableFuture.failedFuture(failure);
-                });
-            });
+            return CompletableFuture.completedFuture(null)
+                    .thenComposeAsync(
+                            _ -> {
+                                if (result.isDone()) {
+                                    return new CompletableFuture<>();
+                                }
+                                CompletableFuture<Answer> call =
+                                        network.ask(url, name, Bytes.EMPTY, TimeUnit.MILLISECONDS.toNanos(leftMillis));
+                                long began = millis();
+                                calls.put(url, call);
+                                if (result.isDone()) {
+                                    call.cancel(false);
+                                }
+                                var _ = delays.afterMillis(leftMillis)
+                                        .thenRun(() -> call.completeExceptionally(
+                                                new PeerCallException(Reason.UNKNOWN_OUTCOME, "no answer in time")));
+                                return call.exceptionallyCompose(failure -> {
+                                    long took = millis() - began;
+                                    return Math.min(took, leftMillis - took) >= SLOW_FAILURE_MILLIS
+                                            ? call(url, name, leftMillis - took)
+                                            : CompletableFuture.failedFuture(failure);
+                                });
+                            },
+                            timer);
         }
     }
 
