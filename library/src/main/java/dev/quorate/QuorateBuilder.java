@@ -192,8 +192,8 @@ public final class QuorateBuilder {
     }
 
     /**
-     * Opens the store. An embedded member is ready on return; in a cluster, this waits for a majority of the members.
-     * A new cluster waits for all listed members. With the autopilot, a seed also waits until it votes.
+     * Opens the store. An embedded member is ready on return; in a cluster, this waits for a majority of the members. A
+     * new cluster waits for all listed members. With the autopilot, a seed also waits until it votes.
      *
      * <p>If the JVM shuts down during the wait, this throws a {@code BootException} within about 3 s. So a shutdown
      * hook can wait for the calling thread.

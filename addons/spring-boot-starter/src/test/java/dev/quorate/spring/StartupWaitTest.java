@@ -98,7 +98,8 @@ class StartupWaitTest {
                 Process process = processes.get(i);
                 Conditions.await(() -> output(index).contains("has waited") || !process.isAlive());
                 assertThat(output(i))
-                        .contains("has waited 3 s for an answer from http://127.0.0.1:" + silentPeer.getLocalPort());
+                        .contains(
+                                "has waited 3 s for an answer from b at http://127.0.0.1:" + silentPeer.getLocalPort());
                 process.destroy();
             }
             for (Process process : processes) {

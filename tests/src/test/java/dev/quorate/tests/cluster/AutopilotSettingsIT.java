@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
@@ -115,17 +114,18 @@ class AutopilotSettingsIT extends AutopilotInstances {
 
     @ParameterizedTest
     @CsvSource({"http", "grpc"})
-    void refusesWipedSeedsWithoutTheAutopilot(String transport) throws Exception {
+    void wipedSeedsWithoutTheAutopilotWaitBesideTheirCluster(String transport) throws Exception {
         common.put("peer-transport", transport);
         startAll(SEEDS).values().forEach(EmbeddedMember::close);
         Files.move(work.resolve("a"), work.resolve("lost a"));
         Files.move(work.resolve("b"), work.resolve("lost b"));
 
-        CompletableFuture<Void> early = keep(instance("a", OFF).launch()).ready();
         keep(instance("c", OFF).launch());
-        assertThatThrownBy(early::join)
-                .hasMessageContaining("belongs to a running cluster that has used the autopilot");
-        assertThatThrownBy(() -> instance("b", OFF).start()).hasMessageContaining("has used the autopilot");
+        EmbeddedMember first = keep(instance("a", OFF).launch());
+
+        assertThatThrownBy(() -> instance("b", OFF).start(Duration.ofSeconds(4)))
+                .hasMessageContainingAll("c at " + url("c"), "another cluster");
+        assertThat(first.ready()).isNotDone();
     }
 
     @Test

@@ -7,12 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.Entry;
 import dev.quorate.Hold;
 import dev.quorate.Quorate;
-import dev.quorate.api.waiting.Conditions;
 import dev.quorate.raft.spi.contract.FreePort;
 import dev.quorate.server.boot.BootException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,34 +82,17 @@ class EmbeddedGrowthGuideTest {
     }
 
     @Test
-    void withoutTheAutopilotANewInstanceIsRefusedAndItsRemedyGrowsTheStore() {
+    void withoutTheAutopilotTheStoreIsRejectedAndItsRemedyGrowsIt() {
         try (Quorate alone = open(urls.get(1), "a")) {
             alone.put("greeting", "hello");
         }
         String without = urls.get(2).replace("autopilot=true&", "");
-        List<CompletableFuture<Quorate>> others = Stream.of("b", "c")
-                .map(name -> CompletableFuture.supplyAsync(() -> open(without, name), task -> new Thread(task).start()))
-                .toList();
-        // An instance that finds the first one before it listens ends at once, and the first one would wait for it.
-        Conditions.await("the other instances", () -> listens(without, "b") && listens(without, "c"));
-        try (Quorate first = open(without, "a")) {
-            others.forEach(
-                    other -> assertThatThrownBy(other::join).hasMessageContaining("start all with autopilot=true"));
-            first.put("greeting", "again");
-        }
+        assertThatThrownBy(() -> open(without, "a"))
+                .hasMessageContainingAll("has always had one member", "start all with the autopilot");
 
         assertThat(openCluster())
                 .allSatisfy(store ->
-                        assertThat(store.get("greeting").map(Entry::text)).contains("again"));
-    }
-
-    private static boolean listens(String url, String name) {
-        int port = Integer.parseInt(url.replaceFirst(".*," + name + "=http://127.0.0.1:(\\d+).*", "$1"));
-        try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            return true;
-        } catch (IOException _) {
-            return false;
-        }
+                        assertThat(store.get("greeting").map(Entry::text)).contains("hello"));
     }
 
     private List<Quorate> openCluster() {

@@ -4,10 +4,6 @@ package dev.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import dev.quorate.Quorate;
 import dev.quorate.QuorateException;
 import dev.quorate.api.inbound.Cluster;
@@ -31,6 +27,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -48,7 +45,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** Embedded members, mostly without client ports, one of which starts with an empty or torn data directory. */
 @Timeout(180)
@@ -102,9 +98,7 @@ class LostDirectoryTest {
 
     /** Answers that c is empty, so that the cluster can form, but never joins it. */
     private EmbeddedMember standInForC() {
-        return launch(builder("c", "stand-in", "new")
-                .settings(Map.of("initial-cluster-token", "other"))
-                .peerTransport(new WithoutVersion(transport)));
+        return launch(builder("c", "stand-in", "new").peerTransport(new StandIn(transport)));
     }
 
     /** Leaves all members stopped, and a confirmed write in the directories of a and b only. */
@@ -242,27 +236,10 @@ class LostDirectoryTest {
         absent.close();
         put(a.client(), "invoice");
         b.close(); // c never starts, so a goes on confirming
-        Logger admission = (Logger) LoggerFactory.getLogger("dev.quorate.server.raft.start.Admission");
-        CompletableFuture<ILoggingEvent> warning = new CompletableFuture<>();
-        AppenderBase<ILoggingEvent> log = new AppenderBase<>() {
-            @Override
-            protected void append(ILoggingEvent event) {
-                if (event.getLevel().equals(Level.WARN)) {
-                    warning.complete(event);
-                }
-            }
-        };
-        log.start();
-        admission.addAppender(log);
-        try {
-            EmbeddedMember empty = launch(builder("b", "empty", "new").peerTransport(new InboundOnly("http")));
-            ILoggingEvent event = warning.orTimeout(60, TimeUnit.SECONDS).join();
-            assertThat(event.getMessage()).contains("check that it accepts the connections");
-            assertThat(event.getKeyValuePairs().toString()).contains("Connection refused");
-            assertThat(empty.ready()).isNotDone();
-        } finally {
-            admission.detachAppender(log);
-        }
+
+        EmbeddedMember.Builder empty = builder("b", "empty", "new").peerTransport(new InboundOnly("http"));
+        assertThatThrownBy(() -> launched.add(empty.start(Duration.ofSeconds(4))))
+                .hasMessageContainingAll("an answer from", "Connection refused", "accepts the connections");
     }
 
     /** Starts a cluster of a alone, adds b, and leaves both stopped. */
@@ -415,7 +392,7 @@ class LostDirectoryTest {
     }
 
     @Test
-    void refusesAMemberThatWasLeftOutOfARestoreUnlessItJoins() throws IOException {
+    void keepsOutAMemberThatWasLeftOutOfARestoreUnlessItJoins() throws IOException {
         Path file = snapshot();
         Map<String, List<String>> members = new TreeMap<>();
         urls.forEach((name, url) -> members.put(name, List.of(url)));
@@ -431,7 +408,8 @@ class LostDirectoryTest {
         clientUrls = List.of("http://127.0.0.1:0");
         launch("a");
         assertKeepsTheWrite(launch("b"));
-        assertRefused(() -> launch("c").ready().join());
+        assertThatThrownBy(() -> launched.add(builder("c", "c", "new").start(Duration.ofSeconds(4))))
+                .hasMessageContainingAll("belongs to another cluster", "restore nothing");
         assertKeepsTheWrite(launch("c", "joining", "existing"));
     }
 }

@@ -39,7 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PlainStoreTest {
     private final Map<String, String> urls = new TreeMap<>(Map.of("a", url(), "b", url(), "c", url()));
     private final List<EmbeddedMember> launched = new CopyOnWriteArrayList<>();
-    private String transport = "http";
 
     @TempDir
     Path work;
@@ -50,85 +49,23 @@ class PlainStoreTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"http", "grpc"})
-    void newInstancesYieldToAPlainStoreWhetherTheyStartBeforeOrAfterIt(String name) {
-        transport = name;
+    @ValueSource(strings = {"a", "default", "A"})
+    void aPlainStoreIsRejectedUnderALongerListAndStillOpensAlone(String name) {
         runAlone("a");
-        List<EmbeddedMember> early = List.of(launch("b"), launch("c"));
-        EmbeddedMember a = start(builder("a"));
 
-        for (EmbeddedMember each : early) {
-            assertThat(each.failure().toCompletableFuture().join())
-                    .isInstanceOf(BootException.class)
-                    .hasMessageContainingAll(
-                            "would bootstrap a second store", "a at " + urls.get("a"), "autopilot=true");
-            each.close();
-        }
-        assertThatThrownBy(() -> start(builder("c")))
+        assertThatThrownBy(() -> start(builder("a").name(name)))
                 .isInstanceOf(BootException.class)
-                .hasMessageContainingAll("c in data dir", "a at " + urls.get("a"), "autopilot=true");
-        assertThat(a.client().get("owner").map(Entry::text)).contains("a");
+                .hasMessageContaining("has always had one member");
+        try (Quorate alone = Quorate.open("file:" + work.resolve("a"))) {
+            assertThat(alone.get("owner").map(Entry::text)).contains("a");
+        }
     }
 
     @Test
     void noClusterFormsWithoutAnInstanceThatMayServeWithoutAPort() {
         launch("c");
         assertThatThrownBy(() -> start(builder("b"), Duration.ofSeconds(4)))
-                .hasMessageContaining("an answer from " + urls.get("a"));
-    }
-
-    /** Leaves b and c running, and a without a directory. */
-    private EmbeddedMember formCluster() {
-        EmbeddedMember a = launch("a");
-        EmbeddedMember b = launch("b");
-        CompletableFuture.allOf(a.ready(), b.ready(), launch("c").ready()).join();
-        a.close();
-        assertThat(work.resolve("a").toFile().renameTo(work.resolve("former").toFile()))
-                .isTrue();
-        return b;
-    }
-
-    @Test
-    void aPlainStoreYieldsToARunningClusterAndStillOpensAlone() throws IOException {
-        EmbeddedMember b = formCluster();
-        runAlone("a");
-
-        assertThatThrownBy(() -> start(builder("a")))
-                .isInstanceOf(BootException.class)
-                .hasMessageContainingAll("a in data dir", "holds another store", "autopilot=true", "To keep the other");
-        assertThat(b.client().put("still", "running")).isPositive();
-        try (Quorate alone = Quorate.open("file:" + work.resolve("a"))) {
-            assertThat(alone.get("owner").map(Entry::text)).contains("a");
-        }
-        Files.move(work.resolve("a"), work.resolve("away"));
-        Files.move(work.resolve("former"), work.resolve("a"));
-        assertThat(start(builder("a")).client().get("still")).isPresent();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"default", "A"})
-    void aPlainStoreIsRefusedUnderANameThatIsNotListed(String name) {
-        runAlone("a");
-
-        assertThatThrownBy(() -> start(builder("a").name(name)))
-                .isInstanceOf(BootException.class)
-                .hasMessageContainingAll(name + " is not in initial-cluster", "[a, b, c]", "autopilot=true");
-        try (Quorate alone = Quorate.open("file:" + work.resolve("a"))) {
-            assertThat(alone.get("owner").map(Entry::text)).contains("a");
-        }
-    }
-
-    @Test
-    void aStoreThatHasRunUnderItsOwnNameYieldsToAnotherOne() {
-        urls.remove("c");
-        runAlone("a");
-        start(builder("b").initialCluster("b=" + urls.get("b")).settings(Map.of("autopilot", "true")))
-                .close();
-        EmbeddedMember a = launch("a");
-
-        assertThatThrownBy(() ->
-                        CompletableFuture.anyOf(launch("b").ready(), a.ready()).join())
-                .hasMessageContainingAll("has run alone", "holds another store");
+                .hasMessageContaining("an answer from a at " + urls.get("a"));
     }
 
     @Test
@@ -144,21 +81,6 @@ class PlainStoreTest {
         EmbeddedMember b = start(builder("b").settings(Map.of("initial-cluster-state", "existing")));
 
         assertThat(b.client().get("owner").map(Entry::text)).contains("a");
-    }
-
-    @Test
-    void instancesWithoutTheAutopilotYieldToAPlainStoreThatWaitsToGrow() throws InterruptedException {
-        runAlone("a");
-        Thread growing =
-                new Thread(() -> assertThatThrownBy(() -> start(builder("a").settings(Map.of("autopilot", "true"))))
-                        .isInstanceOf(BootException.class));
-        growing.start();
-        try {
-            assertThatThrownBy(() -> start(builder("b"))).hasMessageContaining("second store beside a at");
-        } finally {
-            growing.interrupt();
-            growing.join();
-        }
     }
 
     @Test
@@ -264,7 +186,6 @@ class PlainStoreTest {
         return EmbeddedMember.on(work.resolve(name))
                 .name(name)
                 .initialCluster(urls.entrySet().stream().map(Object::toString).collect(Collectors.joining(",")))
-                .peerTransport(transport)
                 .memoryBytes(64 << 20)
                 .settings(Map.of("heartbeat-interval", "50", "election-timeout", "500"));
     }

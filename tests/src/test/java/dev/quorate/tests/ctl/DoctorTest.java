@@ -566,11 +566,15 @@ class DoctorTest extends EmbeddedNodes {
     void advisesNothingButAChoiceWhenAForcedMemberRunsBesideItsFormerPeers() {
         Node m1 = new Node();
         Node m2 = new Node();
-        cluster(m1, m2, new Node());
-        m2.stop();
+        Node m3 = new Node();
+        cluster(m1, m2, m3);
+        nodes.forEach(Node::stop);
         m2.settings.putAll(
                 Map.of("force-new-cluster", "true", "listen-peer-urls", "http://127.0.0.1:" + FreePort.next()));
         m2.launch().member();
+        m1.launch();
+        m3.launch().member();
+        m1.member();
         String forced = "[members] m2: it runs with --force-new-cluster";
         Doctor.at(m2.url).finds(forced);
         assertThat(Doctor.at(m1.url + "," + m2.url).finds("[endpoints] .*split brain", forced.replace("m2", "\\w+")))

@@ -9,17 +9,21 @@ import dev.quorate.raft.spi.PeerObserver;
 import dev.quorate.raft.spi.PeerSettings;
 import dev.quorate.raft.spi.PeerSockets;
 import dev.quorate.raft.spi.PeerTls;
+import dev.quorate.raft.spi.PeerTransport;
 import dev.quorate.raft.spi.PeerTransportProvider;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A real peer transport that tells no version, so that its peers do not take the member for started. */
-final class WithoutVersion implements PeerTransportProvider {
+/**
+ * A real peer transport whose member answers that it is new, but never joins its cluster. It sends no Raft message and
+ * tells no version, so its peers do not take the member for started.
+ */
+final class StandIn implements PeerTransportProvider {
     private final PeerTransportProvider real;
 
-    WithoutVersion(String transport) {
+    StandIn(String transport) {
         real = Adapters.INSTALLED
                 .all(PeerTransportProvider.class)
                 .filter(provider -> provider.name().equals(transport))
@@ -29,7 +33,7 @@ final class WithoutVersion implements PeerTransportProvider {
 
     @Override
     public String name() {
-        return "without-version";
+        return "stand-in";
     }
 
     @Override
@@ -39,9 +43,13 @@ final class WithoutVersion implements PeerTransportProvider {
                 method.getName().equals("handle") && arguments[0].equals(PeerCallNames.VERSION)
                         ? null
                         : method.invoke(peers.calls(), arguments);
-        Class<?>[] port = {PeerCalls.class};
-        return new Peers(
-                peers.transport(), (PeerCalls) Proxy.newProxyInstance(PeerCalls.class.getClassLoader(), port, filter));
+        InvocationHandler mute = (proxy, method, arguments) ->
+                method.getName().equals("send") ? null : method.invoke(peers.transport(), arguments);
+        return new Peers(proxy(PeerTransport.class, mute), proxy(PeerCalls.class, filter));
+    }
+
+    private static <T> T proxy(Class<T> port, InvocationHandler handler) {
+        return port.cast(Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, handler));
     }
 
     @Override
