@@ -133,7 +133,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
 
     final List<Pod> pods = new ArrayList<>();
     final AutopilotRules rules = new AutopilotRules(this);
-    final UrlNetwork network = new UrlNetwork(this, this::millis, rules);
+    final UrlNetwork network = new UrlNetwork(this, this::millis);
     final LogLimits limits;
     final AutopilotFaults faults;
     final AutopilotOperator operator;
@@ -394,14 +394,7 @@ final class AutopilotSimulation implements Chance, AutoCloseable {
                 rules.recovery.observe(pod.process);
             }
         }
-        for (boolean busy = true; busy; ) {
-            busy = network.deliver();
-            int first = dice(pods.size());
-            for (int i = 0; i < pods.size(); i++) {
-                InstanceProcess process = pods.get((first + i) % pods.size()).process;
-                busy |= process != null && process.work();
-            }
-        }
+        network.runDue(pods);
     }
 
     // ---------------------------------------------------------------- clients

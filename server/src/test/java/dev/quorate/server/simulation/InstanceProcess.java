@@ -3,7 +3,6 @@ package dev.quorate.server.simulation;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
-import dev.quorate.api.memory.MemoryBudget;
 import dev.quorate.api.platform.Metrics;
 import dev.quorate.api.snapshot.SnapshotImage;
 import dev.quorate.api.storage.ChecksumException;
@@ -11,8 +10,6 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.member.app.Member;
 import dev.quorate.member.problem.ProblemList;
-import dev.quorate.member.runtime.Environment;
-import dev.quorate.member.runtime.Pools;
 import dev.quorate.member.runtime.SystemClock;
 import dev.quorate.member.transfer.ReceivedSnapshots;
 import dev.quorate.member.transfer.StoreReplacement;
@@ -21,11 +18,12 @@ import dev.quorate.raft.node.RaftNode;
 import dev.quorate.raft.node.StoredLog;
 import dev.quorate.raft.simulation.SimulatedDisk;
 import dev.quorate.raft.simulation.SimulatedLog;
-import dev.quorate.raft.simulation.SimulatedProcess;
 import dev.quorate.raft.simulation.SimulatedWorker;
 import dev.quorate.raft.spi.ConfState;
 import dev.quorate.raft.spi.Entry;
 import dev.quorate.raft.spi.HardState;
+import dev.quorate.raft.spi.Message;
+import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.raft.spi.PeerTransportProvider.Peers;
 import dev.quorate.raft.spi.RaftLog;
 import dev.quorate.raft.spi.Snapshot;
@@ -74,47 +72,31 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Process of an instance with the autopilot. It runs the real startup, over simulated ports. */
-final class InstanceProcess extends SimulatedProcess {
-    static final RowFiles FORMAT = new RowFiles();
-
+final class InstanceProcess extends UrlProcess {
     final Pod pod;
     final InstanceDirectory directory;
-    final SimulatedTimer timer;
     final long startMillis;
-    private final SimulatedTimer ticks;
     private final AutopilotSimulation world;
     private final AutopilotRules rules;
     private final MemberConfig config;
     private @Nullable Autopilot pilot;
     private @Nullable SimulatedEngine rows;
-    private @Nullable Throwable failure;
     private final ProblemList problems;
     private String awaited = "";
     private long stalledMillis; // until then, the apply thread does not run
 
-    UrlNetwork.@Nullable Port port; // null while it does not listen
-
-    @Nullable
-    Member member; // null until it serves requests
-
-    @Nullable
-    RaftNode node;
-
     long clusterId; // 0 until Raft starts
     long appliedIndex;
-    boolean ready;
     boolean hasWritten;
 
     InstanceProcess(Pod pod, AutopilotSimulation world) {
-        super(0);
+        super(pod, pod.clock, world);
         this.pod = pod;
         this.world = world;
         rules = world.rules;
         startMillis = world.millis();
         config = world.configOf(pod);
         directory = pod.directory;
-        timer = new SimulatedTimer(pod.clock, this::fail);
-        ticks = new SimulatedTimer(pod.clock, this::fail);
         problems = new ProblemList(pod.clock, Metrics.NONE);
     }
 
@@ -220,77 +202,58 @@ final class InstanceProcess extends SimulatedProcess {
         return directory.data;
     }
 
-    private Environment environment() {
-        Pools pools = new Pools(timer, timer, timer, timer, timer);
-        MemoryBudget memory = new MemoryBudget(1L << 30);
-        return new Environment(
-                pod.clock,
-                Metrics.NONE,
-                timer,
-                pools,
-                FORMAT,
-                null,
-                null,
-                this::fail,
-                memory,
-                new ProblemList(new SystemClock(), Metrics.NONE));
-    }
-
-    private void fail(Throwable cause) {
-        if (!isDead() && failure == null) {
-            failure = cause;
-        }
-    }
-
-    /** Runs an event of this process, and ends the process if it has failed. */
-    void execute(Runnable event) {
-        if (isDead()) {
-            return;
-        }
+    @Override
+    void exit(Throwable cause) {
+        Throwable reported = cause;
         try {
-            event.run();
-            if (member != null && !isDead()) {
-                member.dispatchWatchEvents();
-            }
+            reported = pilot == null ? cause : pilot.onFailure(cause);
         } catch (RuntimeException e) {
-            fail(e);
+            reported = e;
         }
-        if (failure != null && pilot != null && !isDead()) {
-            try {
-                failure = pilot.onFailure(failure);
-            } catch (RuntimeException e) {
-                failure = e;
-            }
+        if (!isDead()) {
+            world.stopped(this, reported);
         }
-        if (failure != null && !isDead()) {
-            world.stopped(this, failure);
-        }
+    }
+
+    @Override
+    void happened() {
         world.happened(this);
     }
 
-    /** Runs one of the tasks that are due, and returns whether there was one. */
-    boolean work() {
-        List<SimulatedWorker> threads = workers();
-        int count = threads.size() + 2;
-        int first = world.dice(count);
-        for (int i = 0; i < count && !isDead(); i++) {
-            int at = (first + i) % count;
-            SimulatedTimer tasks = at == 0 ? timer : ticks;
-            if (at < 2 ? tasks.isReady() : canRun(threads.get(at - 2))) {
-                execute(at < 2 ? tasks::runOne : threads.get(at - 2)::run);
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean canRun(SimulatedWorker thread) {
+    @Override
+    boolean canRun(SimulatedWorker thread) {
         return thread.isReady()
                 && (world.millis() >= stalledMillis || !thread.name().endsWith("apply"));
     }
 
-    boolean isLeader() {
-        return node != null && node.status().isLeader();
+    @Override
+    void sends(Message message) {
+        rules.sends(this, message);
+    }
+
+    @Override
+    void receives(Message message) {
+        rules.receives(this, message);
+    }
+
+    @Override
+    void isCalled(String name) {
+        if (name.equals(Report.CALL)) {
+            pod.calledMillis = world.millis();
+        }
+    }
+
+    @Override
+    void receivesCall(UrlProcess caller, String name, Bytes request) {
+        if (name.equals(Report.CALL)) {
+            rules.recovery.called(
+                    this, (InstanceProcess) caller, Report.decode(request).instance());
+        }
+    }
+
+    @Override
+    Runnable answers(UrlProcess caller, String name, Bytes answer) {
+        return name.equals(Report.CALL) ? rules.answers(this, answer, (InstanceProcess) caller) : () -> {};
     }
 
     /** Returns whether the instance reports a text as a wait or a problem. */
@@ -310,41 +273,9 @@ final class InstanceProcess extends SimulatedProcess {
     }
 
     @Override
-    public void die() {
-        super.die();
-        timer.shutdown();
-        ticks.shutdown();
-    }
-
-    @Override
-    public void block() {
-        if (crashesNow()) {
-            crash();
-        }
-    }
-
-    @Override
     public void crash() {
         world.count(Kind.KILL_AT_WRITE);
         world.kill(pod);
-    }
-
-    @Override
-    public boolean failsNow() {
-        return false;
-    }
-
-    @Override
-    public boolean refuses(long sender) {
-        return false;
-    }
-
-    @Override
-    public void touched() {}
-
-    @Override
-    public String toString() {
-        return pod.toString();
     }
 
     private final class Network implements Autopilot.Network {
@@ -352,7 +283,9 @@ final class InstanceProcess extends SimulatedProcess {
         public CompletionStage<Bytes> ask(String url, Bytes request, long timeoutNanos) {
             requireAlive();
             rules.tells(InstanceProcess.this, request);
-            return world.network.ask(InstanceProcess.this, url, Report.CALL, request, timeoutNanos);
+            return world.network
+                    .ask(InstanceProcess.this, url, Report.CALL, request, timeoutNanos)
+                    .thenApply(Answer::body);
         }
 
         @Override
@@ -397,14 +330,7 @@ final class InstanceProcess extends SimulatedProcess {
             ReceivedSnapshots received = ReceivedSnapshots.in(data.snapshots(), FORMAT);
             received.recover(engine, data.log().mark());
             UrlNetwork.Port transport = world.network.port(InstanceProcess.this, data.memberId(), data.clusterId());
-            return new MemberAssembly.Ports(
-                    environment(),
-                    engine,
-                    received,
-                    new Peers(transport, transport),
-                    ticks,
-                    world::dice,
-                    InstanceProcess.this::worker);
+            return ports(engine, received, transport, new ProblemList(new SystemClock(), Metrics.NONE));
         }
 
         @Override

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Place of a simulated instance: its settings, its directory, and its current process. */
-final class Pod {
+final class Pod implements UrlNetwork.Host {
     static final String TOKEN = "token";
 
     final int number;
@@ -42,6 +42,21 @@ final class Pod {
         this.backupFolder = backupFolder;
         this.clock = clock;
         directory = new InstanceDirectory(name);
+    }
+
+    @Override
+    public int number() {
+        return number;
+    }
+
+    @Override
+    public String url() {
+        return url;
+    }
+
+    @Override
+    public @Nullable InstanceProcess process() {
+        return process;
     }
 
     void deleteBackups() {

@@ -9,7 +9,7 @@ import dev.quorate.raft.spi.PeerCallException;
 import dev.quorate.raft.spi.PeerCallException.Reason;
 import dev.quorate.raft.spi.PeerCalls;
 import dev.quorate.raft.spi.PeerTransport;
-import dev.quorate.server.feature.autopilot.state.Report;
+import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Comparator;
@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class UrlNetwork {
     private final Chance chance;
     private final LongSupplier millis;
-    private final AutopilotRules rules;
-    private final Map<String, Pod> addresses = new HashMap<>();
+    private final Map<String, Host> addresses = new HashMap<>();
     private final Set<List<Integer>> cut = new HashSet<>();
     private final PriorityQueue<Flight> flights =
             new PriorityQueue<>(Comparator.comparingLong(Flight::dueMillis).thenComparingLong(Flight::number));
@@ -41,22 +41,31 @@ final class UrlNetwork {
     private int latePercent;
     private long healedMillis = Long.MIN_VALUE / 2;
 
-    private record Flight(long dueMillis, long number, Runnable arrival) {}
+    /** A machine with a peer URL. */
+    interface Host {
+        int number();
 
-    UrlNetwork(Chance chance, LongSupplier millis, AutopilotRules rules) {
-        this.chance = chance;
-        this.millis = millis;
-        this.rules = rules;
+        String url();
+
+        @Nullable
+        UrlProcess process();
     }
 
-    /** Lets the URL of a pod lead to it. */
-    void route(Pod pod) {
-        addresses.put(pod.url, pod);
+    private record Flight(long dueMillis, long number, Runnable arrival) {}
+
+    UrlNetwork(Chance chance, LongSupplier millis) {
+        this.chance = chance;
+        this.millis = millis;
+    }
+
+    /** Lets the URL of a host lead to it. */
+    void route(Host host) {
+        addresses.put(host.url(), host);
     }
 
     /** Cuts one direction of a link. */
-    void cut(Pod from, Pod to) {
-        cut.add(List.of(from.number, to.number));
+    void cut(Host from, Host to) {
+        cut.add(List.of(from.number(), to.number()));
     }
 
     /** Delays a share of the messages by up to two election timeouts. */
@@ -75,8 +84,20 @@ final class UrlNetwork {
         latePercent = 0;
     }
 
+    /** Runs all messages and tasks that are due, in random order. */
+    void runDue(List<? extends Host> hosts) {
+        for (boolean busy = true; busy; ) {
+            busy = deliver();
+            int first = chance.dice(hosts.size());
+            for (int i = 0; i < hosts.size(); i++) {
+                UrlProcess process = hosts.get((first + i) % hosts.size()).process();
+                busy |= process != null && process.work();
+            }
+        }
+    }
+
     /** Delivers the next message that is due, and returns whether there was one. */
-    boolean deliver() {
+    private boolean deliver() {
         if (flights.isEmpty() || flights.element().dueMillis > millis.getAsLong()) {
             return false;
         }
@@ -84,11 +105,11 @@ final class UrlNetwork {
         return true;
     }
 
-    private boolean isCut(InstanceProcess from, InstanceProcess to) {
-        return !cut.isEmpty() && cut.contains(List.of(from.pod.number, to.pod.number));
+    private boolean isCut(UrlProcess from, UrlProcess to) {
+        return !cut.isEmpty() && cut.contains(List.of(from.host.number(), to.host.number()));
     }
 
-    private void carry(InstanceProcess from, InstanceProcess to, Runnable arrive, Runnable lost) {
+    private void carry(UrlProcess from, UrlProcess to, Runnable arrive, Runnable lost) {
         boolean late = chance.dice(100) < latePercent;
         long due = millis.getAsLong() + chance.dice(late ? 2 * AutopilotSimulation.ELECTION_MILLIS : 12);
         flights.add(new Flight(due, sent++, () -> {
@@ -101,8 +122,9 @@ final class UrlNetwork {
     }
 
     private @Nullable Port portAt(@Nullable String url) {
-        Pod pod = addresses.get(url);
-        return pod == null || pod.process == null || !pod.url.equals(url) ? null : pod.process.port;
+        Host host = addresses.get(url);
+        UrlProcess process = host == null || !host.url().equals(url) ? null : host.process();
+        return process == null ? null : process.port;
     }
 
     /** Returns the members that the instance at a URL knows. */
@@ -114,36 +136,34 @@ final class UrlNetwork {
     }
 
     /** Calls the instance at a URL. */
-    CompletionStage<Bytes> ask(InstanceProcess from, @Nullable String url, String name, Bytes request, long nanos) {
+    CompletableFuture<Answer> ask(UrlProcess from, @Nullable String url, String name, Bytes request, long nanos) {
         Port port = portAt(url);
         if (port == null || from.isDead()) {
             return CompletableFuture.failedFuture(new PeerCallException(Reason.UNREACHABLE, "connection refused"));
         }
-        CompletableFuture<Bytes> result = new CompletableFuture<>();
+        CompletableFuture<Answer> result = new CompletableFuture<>();
         var timeout = from.timer.schedule(
                 () -> result.completeExceptionally(new PeerCallException(Reason.UNKNOWN_OUTCOME, "timed out")),
                 nanos,
                 TimeUnit.NANOSECONDS);
-        InstanceProcess to = port.process;
-        if (name.equals(Report.CALL)) {
-            to.pod.calledMillis = millis.getAsLong();
-        }
+        UrlProcess to = port.process;
+        to.isCalled(name);
         Runnable serve = () -> port.answer(name, request).whenComplete((answer, failure) -> {
-            Runnable seen = failure == null && name.equals(Report.CALL) ? rules.answers(to, answer, from) : () -> {};
+            Runnable seen = failure == null ? to.answers(from, name, answer) : () -> {};
             Runnable complete = () -> {
                 timeout.cancel(false);
                 if (failure != null) {
                     result.completeExceptionally(failure);
                 } else if (!result.isDone()) {
                     seen.run();
-                    result.complete(answer);
+                    result.complete(new Answer(port.clusterId, answer));
                 }
             };
             carry(to, from, complete, () -> {});
         });
         Runnable arrive = () -> {
-            if (name.equals(Report.CALL) && to.port == port) {
-                rules.recovery.called(to, from, Report.decode(request).instance());
+            if (to.port == port) {
+                to.receivesCall(from, name, request);
             }
             serve.run();
         };
@@ -152,22 +172,23 @@ final class UrlNetwork {
     }
 
     /** Creates a peer port; that of an instance that waits for a cluster has the cluster id 0. */
-    Port port(InstanceProcess process, long memberId, long clusterId) {
+    Port port(UrlProcess process, long memberId, long clusterId) {
         return new Port(process, memberId, clusterId);
     }
 
     /** Peer transport of one process. */
     final class Port implements PeerTransport, PeerCalls {
-        private final InstanceProcess process;
+        private final UrlProcess process;
         private final long memberId;
         private final long clusterId;
         private final Map<String, Handler> handlers = new HashMap<>();
         private final Map<Long, List<String>> peers = new HashMap<>();
         private final Map<Long, String> introduced = new HashMap<>(); // the URLs of senders
         private final Set<Long> removed = new HashSet<>();
+        private LongPredicate senderCheck = _ -> true;
         private @Nullable Receiver receiver;
 
-        private Port(InstanceProcess process, long memberId, long clusterId) {
+        private Port(UrlProcess process, long memberId, long clusterId) {
             this.process = process;
             this.memberId = memberId;
             this.clusterId = clusterId;
@@ -198,13 +219,19 @@ final class UrlNetwork {
 
         @Override
         public CompletionStage<Bytes> call(long id, String name, Bytes request, long timeoutNanos) {
-            return ask(process, connectedNanos(id) < 0 ? null : urlOf(id), name, request, timeoutNanos);
+            return ask(process, connectedNanos(id) < 0 ? null : urlOf(id), name, request, timeoutNanos)
+                    .thenApply(Answer::body);
         }
 
         @Override
         public void start(Receiver listener) {
             receiver = listener;
             process.port = this;
+        }
+
+        @Override
+        public void checkSenders(LongPredicate check) {
+            senderCheck = check;
         }
 
         @Override
@@ -223,7 +250,7 @@ final class UrlNetwork {
         @Override
         public void send(List<Message> messages) {
             for (Message message : messages) {
-                rules.sends(process, message);
+                process.sends(message);
                 long id = message.to();
                 String url = urlOf(id); // both real transports also respond on a connection that the peer has opened
                 Port target = portAt(url == null ? introduced.get(id) : url);
@@ -235,20 +262,20 @@ final class UrlNetwork {
 
         private void receive(Port sender, Message message) {
             if (receiver != null && accepts(sender, message)) {
-                rules.receives(process, message);
+                process.receives(message);
                 receiver.receive(message);
             }
         }
 
         private boolean accepts(Port sender, Message message) {
             Receiver other = sender.receiver;
-            if (sender.clusterId != clusterId || other == null) {
+            if (sender.clusterId != clusterId || other == null || !senderCheck.test(sender.memberId)) {
                 return false;
             } else if (removed.contains(sender.memberId)) {
                 carry(process, sender.process, other::removed, () -> {});
                 return false;
             }
-            introduced.put(sender.memberId, sender.process.pod.url);
+            introduced.put(sender.memberId, sender.process.host.url());
             return message.to() == memberId;
         }
 
