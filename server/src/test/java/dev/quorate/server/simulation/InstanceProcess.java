@@ -10,6 +10,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.member.app.Member;
 import dev.quorate.member.problem.ProblemList;
+import dev.quorate.member.runtime.StartWaits;
 import dev.quorate.member.runtime.SystemClock;
 import dev.quorate.member.transfer.ReceivedSnapshots;
 import dev.quorate.member.transfer.StoreReplacement;
@@ -31,6 +32,7 @@ import dev.quorate.raft.spi.StateMachine;
 import dev.quorate.raft.spi.StateSnapshot;
 import dev.quorate.schema.Buckets;
 import dev.quorate.server.config.Flags;
+import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.RecoverRequests;
 import dev.quorate.server.datadir.RecoverRequests.Request;
@@ -184,7 +186,9 @@ final class InstanceProcess extends UrlProcess {
     }
 
     private void boot(List<MemberFeature> features, Host host, Runnable whenReady) {
-        SimulatedStartup.Started started = SimulatedStartup.run(config, features, host);
+        SimulatedMarks marks = new SimulatedMarks(new TreeMap<>(), () -> {}); // the autopilot has its own record
+        SimulatedStartup.Parts parts = new SimulatedStartup.Parts(pod.clock, timer, new StartWaits(), marks);
+        SimulatedStartup.Started started = SimulatedStartup.run(LaunchSettings.of(config), features, parts, host);
         node = started.node();
         member = started.member();
         after(started.published(), () -> {
@@ -304,10 +308,23 @@ final class InstanceProcess extends UrlProcess {
     private final class Host implements SimulatedStartup.Host {
         private final @Nullable Instance record; // null with the plain settings
         private final Data data;
+        private final ReceivedSnapshots received;
 
         Host(@Nullable Instance record) {
             this.record = record;
             data = dataInPlace();
+            received = ReceivedSnapshots.in(data.snapshots(), FORMAT);
+        }
+
+        @Override
+        public CompletableFuture<Answer> ask(String url, String name, Bytes request, long timeoutNanos) {
+            return world.network.ask(InstanceProcess.this, url, name, request, timeoutNanos);
+        }
+
+        /** The autopilot has asked the peers before, and a plain store has none. */
+        @Override
+        public <T> T await(CompletableFuture<T> future) {
+            return future.resultNow();
         }
 
         @Override
@@ -315,6 +332,7 @@ final class InstanceProcess extends UrlProcess {
             survive();
             verifyChecksums();
             rows = new SimulatedEngine(InstanceProcess.this, data.store());
+            received.recover(rows, data.log().mark());
             return rows;
         }
 
@@ -326,10 +344,8 @@ final class InstanceProcess extends UrlProcess {
         }
 
         @Override
-        public MemberAssembly.Ports openAdapters(StorageEngine engine) {
-            ReceivedSnapshots received = ReceivedSnapshots.in(data.snapshots(), FORMAT);
-            received.recover(engine, data.log().mark());
-            UrlNetwork.Port transport = world.network.port(InstanceProcess.this, data.memberId(), data.clusterId());
+        public MemberAssembly.Ports openAdapters(StorageEngine engine, long memberId, long clusterId) {
+            UrlNetwork.Port transport = world.network.port(InstanceProcess.this, memberId, clusterId);
             return ports(engine, received, transport, new ProblemList(new SystemClock(), Metrics.NONE));
         }
 
@@ -349,9 +365,10 @@ final class InstanceProcess extends UrlProcess {
         }
 
         @Override
-        public RaftNode startRaft(MemberAssembly assembly, StoredLog content, RaftLog log) throws IOException {
+        public RaftNode startRaft(MemberAssembly assembly, StoredLog content, RaftLog log, CompletionStage<?> admission)
+                throws IOException {
             StateMachine machine = new Machine(assembly.member().stateMachine());
-            return assembly.startRaft(content, log, world.limits, machine, CompletableFuture.completedFuture(null));
+            return assembly.startRaft(content, log, world.limits, machine, admission);
         }
     }
 

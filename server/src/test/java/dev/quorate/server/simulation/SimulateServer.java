@@ -51,6 +51,11 @@ public final class SimulateServer {
                 return members.run();
             }
         }
+        if (profile.equals("startup")) {
+            try (StartupSimulation simulation = new StartupSimulation(seed)) {
+                return simulation.run(events);
+            }
+        }
         if (profile.equals("autopilot")) {
             try (AutopilotSimulation simulation = new AutopilotSimulation(seed)) {
                 simulation.run(events);

@@ -22,6 +22,13 @@ final class SimulatedStorage {
     private long usedBytes;
     private long fileBytes;
 
+    /** Returns a disk with durable rows, which the caller must no longer use. */
+    static SimulatedStorage of(MapStorageEngine rows) {
+        SimulatedStorage storage = new SimulatedStorage();
+        storage.durable = rows;
+        return storage;
+    }
+
     /** Sets the quota for later processes. Only a store with a quota has a size. */
     void setQuota(long bytes) {
         quotaBytes = bytes;
@@ -72,9 +79,7 @@ final class SimulatedStorage {
 
     /** Returns another disk with the durable rows of this one. */
     SimulatedStorage copy() {
-        SimulatedStorage copy = new SimulatedStorage();
-        copy.durable = open();
-        return copy;
+        return of(open());
     }
 
     void add(WriteBatch batch, long mark) {

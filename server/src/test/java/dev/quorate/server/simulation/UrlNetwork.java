@@ -203,7 +203,7 @@ final class UrlNetwork {
         }
 
         private CompletionStage<Bytes> answer(String name, Bytes request) {
-            Handler handler = handlers.get(name);
+            Handler handler = process.handles(name) ? handlers.get(name) : null;
             if (process.port != this) {
                 return CompletableFuture.failedFuture(new PeerCallException(Reason.UNREACHABLE, "connection reset"));
             }

@@ -73,6 +73,10 @@ abstract class UrlProcess extends SimulatedProcess {
         return () -> {};
     }
 
+    boolean handles(String call) {
+        return true;
+    }
+
     boolean canRun(SimulatedWorker thread) {
         return thread.isReady();
     }

@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.raft.start;
 
+import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.platform.Clock;
 import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.member.app.Member;
 import dev.quorate.member.runtime.StartWaits;
 import dev.quorate.raft.log.WalContent;
 import dev.quorate.raft.node.RaftNode;
 import dev.quorate.raft.node.StoredLog;
+import dev.quorate.raft.spi.PeerTransportProvider.Answer;
 import dev.quorate.raft.spi.RaftLog;
+import dev.quorate.server.config.Flags;
 import dev.quorate.server.config.LaunchSettings;
 import dev.quorate.server.config.MemberConfig;
 import dev.quorate.server.datadir.Marks;
@@ -21,7 +25,9 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Lets the simulation run the {@link StartupSequence}, whose types are not public. */
 public final class SimulatedStartup {
@@ -29,16 +35,29 @@ public final class SimulatedStartup {
 
     /** The simulated machine of one process. */
     public interface Host {
-        StorageEngine openStore();
+        CompletableFuture<Answer> ask(String url, String name, Bytes request, long timeoutNanos);
 
+        /** Suspends the startup until the future is done. */
+        <T> T await(CompletableFuture<T> future);
+
+        /** Returns null if the directory has no log. */
+        @Nullable
         Log readLog();
 
-        MemberAssembly.Ports openAdapters(StorageEngine engine);
+        /** Opens the store, and completes an interrupted snapshot install. */
+        StorageEngine openStore();
 
+        MemberAssembly.Ports openAdapters(StorageEngine engine, long memberId, long clusterId);
+
+        /** Opens the log, or creates it. */
         RaftLog openLog(Member restored);
 
-        RaftNode startRaft(MemberAssembly assembly, StoredLog content, RaftLog log) throws IOException;
+        RaftNode startRaft(MemberAssembly assembly, StoredLog content, RaftLog log, CompletionStage<?> admission)
+                throws IOException;
     }
+
+    /** The parts of a process that exist before its storage is open. */
+    public record Parts(Clock clock, ScheduledExecutorService timer, StartWaits waits, Marks marks) {}
 
     /** A log, and the ids in its head. */
     public record Log(long memberId, long clusterId, StoredLog content) {}
@@ -46,38 +65,53 @@ public final class SimulatedStartup {
     /** A member whose Raft node runs, and the future that completes when it may serve. */
     public record Started(Member member, RaftNode node, CompletableFuture<?> published) {}
 
-    /** Starts a member whose autopilot has found its cluster, or one without features that runs alone. */
-    public static Started run(MemberConfig config, List<MemberFeature> features, Host host) {
+    /** Starts a member. Its features have found their cluster already. */
+    public static Started run(LaunchSettings settings, List<MemberFeature> features, Parts parts, Host host) {
         try {
             StartupSequence.Started started =
-                    StartupSequence.run(LaunchSettings.of(config), features, new Adapter(config, host));
+                    StartupSequence.run(settings, features, new Adapter(settings.config(), parts, host));
             return new Started(started.member(), started.node(), started.join());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private record Adapter(MemberConfig config, Host host) implements StartupSequence.Ports {
+    private record Adapter(MemberConfig config, Parts parts, Host host)
+            implements StartupSequence.Ports, PeerSurvey.Network {
         @Override
         @SuppressWarnings("NullAway") // a simulated log has no files, so it has no place at which they end
         public StoredMember openStorage(Supplier<ClusterBootstrap> cluster) {
-            StorageEngine engine = host.openStore();
             Log log = host.readLog();
+            if (log == null) {
+                ClusterBootstrap found = cluster.get();
+                return new StoredMember(config, host.openStore(), null, null, found);
+            }
+            StorageEngine engine = host.openStore();
             StoredLog stored = log.content();
             WalContent content = new WalContent(
                     log.memberId(), log.clusterId(), stored.snapshot(), stored.entries(), stored.state(), null);
-            return new StoredMember(
-                    config, engine, null, content, StoredMember.isBlank(content) ? cluster.get() : null);
+            boolean resumes = config.get(Flags.AUTOPILOT) && StoredMember.isBlank(content);
+            return new StoredMember(config, engine, null, content, resumes ? cluster.get() : null);
         }
 
         @Override
         public PeerSurvey survey() {
-            return new ScriptedPeers().survey();
+            return new PeerSurvey(this, parts.clock(), parts.timer());
+        }
+
+        @Override
+        public CompletableFuture<Answer> ask(String url, String name, Bytes request, long timeoutNanos) {
+            return host.ask(url, name, request, timeoutNanos);
+        }
+
+        @Override
+        public <T> T await(CompletableFuture<T> future) {
+            return host.await(future);
         }
 
         @Override
         public StartWaits waits() {
-            return new StartWaits();
+            return parts.waits();
         }
 
         @Override
@@ -87,12 +121,13 @@ public final class SimulatedStartup {
 
         @Override
         public Marks marks(StoredMember stored) {
-            return stored.marks();
+            return parts.marks();
         }
 
         @Override
         public StartupSequence.Opened openAdapters(StoredMember stored) {
-            return new Opened(host, host.openAdapters(stored.engine()));
+            ClusterBootstrap.Identity ids = stored.identity();
+            return new Opened(host, host.openAdapters(stored.engine(), ids.memberId(), ids.clusterId()));
         }
     }
 
@@ -119,7 +154,7 @@ public final class SimulatedStartup {
         @Override
         public RaftNode startRaft(MemberAssembly assembly, StoredLog content, RaftLog log, CompletionStage<?> admission)
                 throws IOException {
-            return host.startRaft(assembly, content, log);
+            return host.startRaft(assembly, content, log, admission);
         }
     }
 }
