@@ -38,12 +38,14 @@ public enum ProblemCode {
      */
     MEMBERS_MISMATCH("the two do not belong to one cluster. Compare their data directories, --initial-cluster and"
             + " versions, and delete no data before you know which side has the writes. If they were restored from"
-            + " different files or with different restore IDs, restore all from one file with one ID"),
+            + " different files or with different restore IDs, and the others already serve, restore nothing, and"
+            + " replace the rejected member. If none serves, restore all from one file with one new ID"),
     /**
      * A new member has waited three seconds for the answers of the other initial members. It has no client port yet, so
      * only its log and its metrics port show this.
      */
-    MEMBERS_BOOTSTRAP_WAITS("start all members of --initial-cluster, with the same list and token"),
+    MEMBERS_BOOTSTRAP_WAITS("start all members of --initial-cluster, with the same list and token. A corrected list or"
+            + " token acts only on an empty data directory"),
     /**
      * The member's peer URL in the member list differs from the URL in its settings.
      *

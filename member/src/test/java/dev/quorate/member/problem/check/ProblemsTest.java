@@ -171,6 +171,9 @@ class ProblemsTest {
             assertThat(peers.problems(none)).singleElement().matches(ProblemCode.MEMBERS_UNREACHABLE::is);
         }
         assertThat(peers.problems(none)).singleElement().matches(ProblemCode.MEMBERS_MISMATCH::is);
+        assertThat(peers.problems(none).getFirst().remedy())
+                .as("a second restore would discard the writes of a side that serves")
+                .containsSubsequence("already serve, restore nothing", "restore all");
     }
 
     @Test

@@ -276,9 +276,10 @@ record StartDecision(Outcome outcome, Force force, String cause, String remedy) 
                     : waitFor(
                             "an answer from " + awaited,
                             "start all members of initial-cluster, with the same list and token, and check that each"
-                                    + " accepts the connections and the certificate of this member. To begin without a"
-                                    + " lost machine, remove it from initial-cluster on the waiting members, and start"
-                                    + " them on empty data dirs. The new cluster then lacks any data that it had");
+                                    + " accepts the connections and the certificate of this member. A corrected list"
+                                    + " or token acts only on an empty data dir. To begin without a lost machine,"
+                                    + " remove it from initial-cluster on the waiting members, and start them on empty"
+                                    + " data dirs. The new cluster then lacks any data that it had");
         }
 
         /** Returns whether an initial member has answered that it shares this member's cluster. */

@@ -81,6 +81,7 @@ class StartDecisionTest {
             15 | abc new          | abc             | etcdNew silent        | WAIT NONE      | without a lost machine
             15 | abc new          | abc             | releaseNew silent     | WAIT NONE      |
             15 | abc new          | abc             | new foreignNew        | WAIT NONE      | another initial-cluster or token
+            15 | abc new          | abc             | foreignNew foreignNew | WAIT NONE      | acts only on an empty data dir
             15 | abc new          | abc             | successor silent      | WAIT NONE      |
             15 | abc new          | abc etcd        | new                   | WAIT NONE      |
             15 | abc new          | abc etcd        | silent silent         | WAIT NONE      |
