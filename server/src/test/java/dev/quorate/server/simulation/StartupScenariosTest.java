@@ -72,11 +72,24 @@ final class StartupScenariosTest {
             cluster.followAdvice();
         }
 
-        @Test
-        void refusesACopyOfAForcedDirectory() {
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void refusesACopyOfAForcedDirectory(boolean ofEarlierRelease) {
             forceFirstOfThree();
-            m2.copyFrom(m1).force(true).start();
+            m2.copyFrom(stopped(m1, ofEarlierRelease)).force(true).start();
             cluster.expectRefusal(m2, "belongs to member m1");
+            cluster.expectRefusal(m2.force(false).start(), "belongs to member m1");
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void restartsAMemberThatWasForcedOnTheDirectoryOfAnother(boolean ofEarlierRelease) {
+            cluster.bootstrap(m1, m2, m3);
+            cluster.stop(m1, m2, m3);
+            m2.copyFrom(m1).directory.isCopy = false; // the operator has moved it
+            cluster.expectOneStore(m2.force(true).start());
+            cluster.expectOneStore(stopped(m2, ofEarlierRelease).start());
+            cluster.expectOneStore(stopped(m2, ofEarlierRelease).force(false).start());
         }
 
         @ParameterizedTest

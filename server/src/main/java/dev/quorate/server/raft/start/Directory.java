@@ -77,11 +77,14 @@ record Directory(
 
     /**
      * Infers the origin of a directory of etcd or of an earlier release. Only a restore writes a snapshot before the
-     * first election. A member that is left after removals looks like a forced one, and is treated alike.
+     * first election. A member that is left after removals looks like a forced one, and is treated alike. It has
+     * published its name since, so another name shows that it was not forced with the current settings.
      */
     private static Origin inferOrigin(StoredMember stored, SurvivorLog log, boolean hadForce) {
         boolean isLeft = log.members().size() == 1 && log.peerUrls().containsKey(log.memberId()) && !log.knowsNoPeer();
-        if (isLeft || (hadForce && log.knowsNoPeer())) {
+        boolean hasName = log.members().stream()
+                .allMatch(member -> member.name().equals(stored.config().name()));
+        if (hasName && (isLeft || (hadForce && log.knowsNoPeer()))) {
             return Origin.forcedWith(stored.config());
         }
         return log.log().snapshot().term() == 1 ? Origin.RESTORED : Origin.EMPTY;
