@@ -51,7 +51,7 @@ final class DefaultView implements View {
         ListenerSubscription subscription = new ListenerSubscription(context, listener, log, mode);
         LocalView copy = LocalView.start(
                 context.services(),
-                context.scheduler(),
+                context.client().turns,
                 range,
                 PageSizes.KEYS_MAX,
                 log,

@@ -53,7 +53,7 @@ final class Leaders {
         CompletableFuture<LocalView> started = new CompletableFuture<>();
         LocalView queue = LocalView.start(
                 context.services(),
-                context.scheduler(),
+                context.client().turns,
                 candidates.range(),
                 PageSizes.KEYS_MAX,
                 log,

@@ -88,7 +88,7 @@ final class ListenerSubscription implements Subscription, Tracked {
         ListenerSubscription subscription = new ListenerSubscription(context, listener, log, Mode.WATCH);
         ChangeFeed feed = ChangeFeed.start(
                 context.services(),
-                context.scheduler(),
+                context.client().turns,
                 range,
                 fromRevision,
                 log,

@@ -83,24 +83,19 @@ public final class ChangeFeed implements AutoCloseable {
     }
 
     private ChangeFeed(
-            Services services,
-            Scheduler scheduler,
-            KeyRange range,
-            Listener listener,
-            WorkLog log,
-            @Nullable Copy copy) {
+            Services services, Turns turns, KeyRange range, Listener listener, WorkLog log, @Nullable Copy copy) {
         this.services = services;
         this.log = log;
         this.copy = copy;
-        this.scheduler = scheduler;
+        this.scheduler = turns.scheduler;
         this.range = range;
         this.listener = listener;
     }
 
     /** Starts a watch at a revision, inclusive, or with 0 at the creation of the watcher. */
     public static ChangeFeed start(
-            Services services, Scheduler scheduler, KeyRange range, long fromRevision, WorkLog log, Listener listener) {
-        ChangeFeed feed = new ChangeFeed(services, scheduler, range, listener, log, null);
+            Services services, Turns turns, KeyRange range, long fromRevision, WorkLog log, Listener listener) {
+        ChangeFeed feed = new ChangeFeed(services, turns, range, listener, log, null);
         feed.nextRevision = fromRevision;
         feed.steps.execute(feed::open);
         return feed;
@@ -110,12 +105,12 @@ public final class ChangeFeed implements AutoCloseable {
     static ChangeFeed after(
             HistoryMark list,
             Services services,
-            Scheduler scheduler,
+            Turns turns,
             KeyRange range,
             Listener listener,
             WorkLog log,
             Copy copy) {
-        ChangeFeed feed = new ChangeFeed(services, scheduler, range, listener, log, copy);
+        ChangeFeed feed = new ChangeFeed(services, turns, range, listener, log, copy);
         feed.nextRevision = list.revision() + 1;
         feed.mark = list;
         feed.steps.execute(feed::open);

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.INTERNAL)
 public final class LocalView implements AutoCloseable {
     private final Services services;
+    private final Turns turns;
     private final Scheduler scheduler;
     private final KeyRange range;
     private final int pageSize;
@@ -64,14 +65,10 @@ public final class LocalView implements AutoCloseable {
     public record State(long revision, KeyTree keys) {}
 
     private LocalView(
-            Services services,
-            Scheduler scheduler,
-            KeyRange range,
-            int pageSize,
-            WorkLog log,
-            ChangeFeed.Listener listener) {
+            Services services, Turns turns, KeyRange range, int pageSize, WorkLog log, ChangeFeed.Listener listener) {
         this.services = services;
-        this.scheduler = scheduler;
+        this.turns = turns;
+        this.scheduler = turns.scheduler;
         this.range = range;
         this.pageSize = pageSize;
         this.listener = listener;
@@ -88,13 +85,8 @@ public final class LocalView implements AutoCloseable {
      *     replaced in this view, if any
      */
     public static LocalView start(
-            Services services,
-            Scheduler scheduler,
-            KeyRange range,
-            int pageSize,
-            WorkLog log,
-            ChangeFeed.Listener listener) {
-        LocalView view = new LocalView(services, scheduler, range, pageSize, log, listener);
+            Services services, Turns turns, KeyRange range, int pageSize, WorkLog log, ChangeFeed.Listener listener) {
+        LocalView view = new LocalView(services, turns, range, pageSize, log, listener);
         view.steps.execute(view::list);
         return view;
     }
@@ -301,7 +293,7 @@ public final class LocalView implements AutoCloseable {
             list();
             return;
         }
-        feed = ChangeFeed.after(mark, services, scheduler, range, this::onChanges, log, new FeedCopy());
+        feed = ChangeFeed.after(mark, services, turns, range, this::onChanges, log, new FeedCopy());
         follow(feed);
         requestProgress();
     }

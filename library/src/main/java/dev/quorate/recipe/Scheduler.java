@@ -24,6 +24,11 @@ public interface Scheduler {
     /** Runs a task later, unless the result is canceled. The task must not block. If it lacks memory, it runs again. */
     Future<?> schedule(Runnable task, long delayNanos);
 
+    /** Returns the timer for the renewals of leases, whose tasks never wait behind those of this one. */
+    default Scheduler renewals() {
+        return this;
+    }
+
     /** Runs a task after each {@link FullHeap}, until {@link #release}. Tasks run in the order of these calls. */
     default void afterFullHeap(Runnable recovery) {}
 

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the requests that one client has in flight, so that any number of threads can call a store without overloading
@@ -37,11 +38,15 @@ import org.apiguardian.api.API;
  * values, because a member limits both the number and the size of pending writes. The smallest limits are 5,000 entries
  * and, on a small volume, 4 MiB.
  *
+ * <p>Background work has 64 {@linkplain #read turns of its own}, so that it neither waits behind calls nor delays them.
+ * Thousands of views or locks would otherwise send their reads at once after an outage, time out, and send them again.
+ *
  * <p>This class has no lock, because a thread of a member would queue for it behind thousands of callers.
  */
 @API(status = API.Status.INTERNAL)
 public final class Turns {
     static final int TAKEN_MAX = 1024;
+    static final int READS_MAX = 64;
 
     private static final int TURN_BYTES = 4096;
     private static final long NO_LIMIT = Long.MAX_VALUE;
@@ -53,14 +58,22 @@ public final class Turns {
     /** Set while a thread runs a listener of any client. */
     private static final ThreadLocal<Boolean> EXEMPT = new ThreadLocal<>();
 
-    private final Scheduler scheduler;
+    final Scheduler scheduler;
+    private final int takenMax;
+    private final Turns reads;
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicInteger taken = new AtomicInteger();
     private final Set<Waiter> waiting = new ConcurrentSkipListSet<>();
     private final Map<Waiter, Future<?>> outcomes = new ConcurrentSkipListMap<>(); // of those that a callback ends
 
     public Turns(Scheduler scheduler) {
+        this(scheduler, TAKEN_MAX, new Turns(scheduler, READS_MAX, null));
+    }
+
+    private Turns(Scheduler scheduler, int takenMax, @Nullable Turns reads) {
         this.scheduler = scheduler;
+        this.takenMax = takenMax;
+        this.reads = reads == null ? this : reads;
     }
 
     /** Sets whether this thread's blocking requests, and the other calls that it begins, take turns without waiting. */
@@ -159,7 +172,15 @@ public final class Turns {
 
     /** Begins a call, behind all earlier ones. Its requests do not wait once its owner is closed. */
     public Place place(BooleanSupplier closed) {
-        return new Place(closed);
+        return new Place(closed, isExempt());
+    }
+
+    /**
+     * Sends one request of background work in its turn, without blocking. The wait has no timeout and no exemption.
+     * Canceling the result ends the wait or the request.
+     */
+    public <T> CompletableFuture<T> read(Supplier<CompletableFuture<T>> request) {
+        return reads.new Place(() -> false, false).send(1, request);
     }
 
     /** Fails the waiting requests whose owner is closed. */
@@ -180,7 +201,7 @@ public final class Turns {
     }
 
     private boolean tryTake(int count) {
-        for (int now = taken.get(); now < TAKEN_MAX; now = taken.get()) {
+        for (int now = taken.get(); now < takenMax; now = taken.get()) {
             if (taken.compareAndSet(now, now + count)) {
                 return true;
             }
@@ -212,15 +233,21 @@ public final class Turns {
     /** The place of one call in the order, which all of its requests share. */
     public final class Place {
         private final long number = numbers.getAndIncrement();
-        private final boolean beganExempt = isExempt(); // any thread may call send
+        private final boolean beganExempt; // any thread may call send
         private final BooleanSupplier closed;
         private long waitedNanosMax = NO_LIMIT; // guarded by this, like the fields below
         private long waitedNanos;
         private long countedUntilNanos;
         private int waits;
 
-        private Place(BooleanSupplier closed) {
+        private Place(BooleanSupplier closed, boolean beganExempt) {
             this.closed = closed;
+            this.beganExempt = beganExempt;
+        }
+
+        /** Like {@link Turns#read}, which ignores this place. */
+        <T> CompletableFuture<T> read(Supplier<CompletableFuture<T>> request) {
+            return Turns.this.read(request);
         }
 
         /** Takes turns if that needs no wait. If so, {@link #release} must follow. */

@@ -22,7 +22,7 @@ class ChangeFeedTest {
     private ChangeFeed start(long from) {
         WorkLog log = new WorkLog(store, null);
         return ChangeFeed.start(
-                store.services(), store, KeyRange.prefix(Bytes.utf8("a")), from, log, (events, revision) -> {
+                store.services(), store.turns, KeyRange.prefix(Bytes.utf8("a")), from, log, (events, revision) -> {
                     seen.addAll(events);
                     return listener;
                 });

@@ -39,6 +39,7 @@ final class FakeHistory implements Scheduler, Watches {
     final List<Watcher> watchers = new ArrayList<>();
     final Queue<Page> pages = new ArrayDeque<>();
     final Queue<String> refusals = new ArrayDeque<>();
+    final Turns turns = new Turns(this);
     long revision = 1;
     long compactRevision;
     long clusterId = 1;

@@ -30,7 +30,7 @@ class LocalViewTest {
     private final List<List<Event>> calls = new ArrayList<>();
     private CompletableFuture<?> listener = CompletableFuture.completedFuture(null);
     private final WorkLog log = new WorkLog(store, null);
-    private final LocalView view = LocalView.start(store.services(), store, RANGE, 2, log, (events, revision) -> {
+    private final LocalView view = LocalView.start(store.services(), store.turns, RANGE, 2, log, (events, revision) -> {
         calls.add(events);
         return listener;
     });

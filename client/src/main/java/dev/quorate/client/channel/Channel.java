@@ -39,6 +39,14 @@ public interface Channel extends AutoCloseable {
      */
     void disconnect();
 
+    /**
+     * Returns the channel for the renewals of leases: this one, or one to the same endpoint with a connection and a
+     * thread of its own. This channel disconnects and closes it together with itself.
+     */
+    default Channel renewals() {
+        return this;
+    }
+
     /** Ends all calls. Later calls end at once. */
     @Override
     void close();

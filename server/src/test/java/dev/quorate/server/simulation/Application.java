@@ -33,6 +33,7 @@ final class Application {
     final ServerWorld world;
     final Tally<RecipeEvent> tally;
     final ClientProcess process;
+    final Turns turns;
     final Services services;
     final ClaimPool pool;
     final Claims claims;
@@ -48,6 +49,7 @@ final class Application {
         this.world = world;
         this.tally = tally;
         process = new ClientProcess(world);
+        turns = new Turns(process);
         List<String> urls = members.stream()
                 .map(member -> ServerSettings.clientUrl(member.id()))
                 .toList();
@@ -69,6 +71,7 @@ final class Application {
         this.tally = tally;
         world = member.world();
         process = new ClientProcess(member);
+        turns = new Turns(process);
         services = member.services();
         pool = newPool(services, process);
         claims = newClaims();
@@ -80,6 +83,7 @@ final class Application {
         this.world = world;
         this.tally = tally;
         process = new ClientProcess(world);
+        turns = new Turns(process);
         ReplaceableServices replaceable = new ReplaceableServices();
         services = replaceable.services();
         pool = newPool(services, process);
@@ -140,8 +144,7 @@ final class Application {
     }
 
     private Claims newClaims() {
-        return new Claims(
-                process, 2L + world.dice(4), false, new WorkLog(process, null), pool, new Turns(process).place());
+        return new Claims(process, 2L + world.dice(4), false, new WorkLog(process, null), pool, turns.place());
     }
 
     boolean isRemote() {

@@ -34,7 +34,7 @@ final class ViewUse implements Use {
         this.range = range;
         revisions = app.world.revisions();
         WorkLog log = new WorkLog(app.process, null);
-        view = LocalView.start(app.services, app.process, range, 1 + app.world.dice(8), log, this::onChanges);
+        view = LocalView.start(app.services, app.turns, range, 1 + app.world.dice(8), log, this::onChanges);
         checked = view.state();
         app.when(view.ended(), (nothing, failure) -> {
             ended = true;

@@ -31,7 +31,7 @@ final class WatchUse implements Use {
         revisions = app.world.revisions();
         next = Math.max(1, revisions.last() + 1 - app.world.dice(6));
         WorkLog log = new WorkLog(app.process, null);
-        feed = ChangeFeed.start(app.services, app.process, range, next, log, this::onChanges);
+        feed = ChangeFeed.start(app.services, app.turns, range, next, log, this::onChanges);
         app.when(feed.ended(), (nothing, failure) -> onEnd(failure));
     }
 
