@@ -3,7 +3,7 @@ package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.Claims;
-import dev.quorate.recipe.FullHeap;
+import dev.quorate.recipe.Retry;
 import dev.quorate.recipe.StandingClaim;
 import dev.quorate.recipe.Turns;
 import dev.quorate.recipe.WorkLog;
@@ -26,7 +26,7 @@ final class ClaimScope implements Tracked {
     /** The thread that works under the hold, if any. A close by another thread must not hand the hold over. */
     volatile @Nullable Thread user;
 
-    private volatile boolean closing;
+    private final Retry closing = new Retry(() -> close(0));
 
     /** Creates it; {@link #begin} must follow. The kind and the name are the subject in the log. */
     ClaimScope(Context context, String kind, Bytes name) {
@@ -47,14 +47,6 @@ final class ClaimScope implements Tracked {
     }
 
     @Override
-    public void recover() {
-        if (closing) {
-            close(0);
-        }
-        claims.recover();
-    }
-
-    @Override
     public void release() {
         Thread working = user;
         if (working != null && !working.equals(Thread.currentThread())) {
@@ -71,12 +63,11 @@ final class ClaimScope implements Tracked {
 
     /** Ends the claims, and waits some time for their revocations. Those go on until the context is closed. */
     void close(long waitNanos) {
-        closing = true;
         try {
             CompletableFuture<Void> revoked = claims.close().whenComplete((done, failure) -> context.untrack(this));
             context.client().cleanup.await(revoked, waitNanos);
         } catch (OutOfMemoryError e) {
-            FullHeap.note(e);
+            closing.postpone();
             throw e;
         }
     }
@@ -124,13 +115,14 @@ final class ClaimScope implements Tracked {
     /** Returns a stage for the user, which follows a future of a recipe on the executor. */
     CompletionStage<Void> forUser(CompletableFuture<Void> future) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        var _ = future.whenComplete((done, failure) -> context.executor().execute(() -> {
-            if (failure == null) {
-                result.complete(null);
-            } else {
-                result.completeExceptionally(Context.failure(failure, false));
-            }
-        }));
+        Retry announcement = new Retry(() -> {
+            Throwable failure = future.handle((_, thrown) -> thrown).join();
+            Throwable known = failure == null ? null : Context.failure(failure, false);
+            context.executor().execute(() -> {
+                var _ = known == null ? result.complete(null) : result.completeExceptionally(known);
+            });
+        });
+        var _ = future.whenComplete((_, _) -> announcement.run());
         return result.minimalCompletionStage();
     }
 }

@@ -56,7 +56,7 @@ final class DefaultView implements View {
                 PageSizes.KEYS_MAX,
                 log,
                 (events, revision) -> subscription.deliver(events));
-        subscription.attach(copy.started(), copy::ended, copy::close, copy::recover);
+        subscription.attach(copy.started(), copy::ended, copy::close);
         subscription.awaitStart(copy.started(), copy::listedKeys);
         return new DefaultView(prefix, copy, subscription);
     }

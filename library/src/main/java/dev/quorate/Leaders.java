@@ -58,7 +58,7 @@ final class Leaders {
                 PageSizes.KEYS_MAX,
                 log,
                 (events, revision) -> started.thenCompose(leaders::report));
-        subscription.attach(queue.started(), queue::ended, queue::close, queue::recover);
+        subscription.attach(queue.started(), queue::ended, queue::close);
         subscription.awaitStart(queue.started(), queue::listedKeys);
         started.complete(queue);
         subscription.callFirst();

@@ -20,7 +20,7 @@ final class Leadership implements Subscription, Tracked {
     private @Nullable Term term; // guarded by this, like the next field
     private boolean closing;
 
-    private record Term(Thread thread, CompletableFuture<Void> returned, Claim claim, ClaimHold hold) {}
+    private record Term(Thread thread, CompletableFuture<Void> returned, ClaimHold hold) {}
 
     private Leadership(Context context, Bytes name, LeaderTask task) {
         this.name = name.toUtf8();
@@ -49,7 +49,7 @@ final class Leadership implements Subscription, Tracked {
         Thread thread = new Thread(null, () -> run(hold, returned), "quorate-leader-" + name, 0, false);
         thread.setDaemon(true);
         thread.setContextClassLoader(loader);
-        Term next = new Term(thread, returned, claim, hold);
+        Term next = new Term(thread, returned, hold);
         var _ = claim.lost().thenRun(thread::interrupt);
         scope.user = thread;
         thread.start(); // last, so that no lack of memory leaves a task that cannot be stopped
@@ -84,13 +84,6 @@ final class Leadership implements Subscription, Tracked {
     /** Returns the latest term, unless its own task asks. */
     private synchronized @Nullable Term termOfOtherThread() {
         return term == null || term.thread.equals(Thread.currentThread()) ? null : term;
-    }
-
-    @Override
-    public synchronized void recover() {
-        if (term != null && term.claim.wasLost()) {
-            term.thread.interrupt();
-        }
     }
 
     @Override

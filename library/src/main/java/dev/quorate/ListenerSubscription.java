@@ -11,6 +11,7 @@ import dev.quorate.recipe.ChangeFeed;
 import dev.quorate.recipe.FullHeap;
 import dev.quorate.recipe.HistoryCompacted;
 import dev.quorate.recipe.HistoryReplaced;
+import dev.quorate.recipe.Retry;
 import dev.quorate.recipe.Turns;
 import dev.quorate.recipe.WorkLog;
 import java.util.List;
@@ -60,9 +61,10 @@ final class ListenerSubscription implements Subscription, Tracked {
     private final CompletableFuture<List<Event>> firstEvents = new CompletableFuture<>();
 
     private final CompletableFuture<Void> firstReturned = new CompletableFuture<>();
+    private final Retry announcement = new Retry(this::announceEnd);
+    private final Retry listenerEnd = new Retry(this::endIfThrown);
     private volatile @Nullable Thread caller;
     private volatile @Nullable Throwable thrown; // by the listener
-    private volatile Runnable recovery = () -> {};
 
     ListenerSubscription(Context context, Consumer<List<Change>> listener, WorkLog log, Mode mode) {
         this.context = context;
@@ -93,55 +95,19 @@ final class ListenerSubscription implements Subscription, Tracked {
                 fromRevision,
                 log,
                 (events, revision) -> subscription.deliver(events));
-        subscription.attach(feed.started(), feed::ended, feed::close, feed::recover);
+        subscription.attach(feed.started(), feed::ended, feed::close);
         subscription.awaitStart(feed.started(), () -> 0);
         return subscription;
     }
 
     /** Makes this subscription and its recipe end together. A failure to start is thrown instead of logged. */
-    void attach(
-            CompletionStage<Void> started,
-            Supplier<CompletionStage<Void>> recipeEnded,
-            Runnable closeRecipe,
-            Runnable recoverRecipe) {
-        var _ = endCause.thenRun(closeRecipe);
-        endWithRecipe(started, recipeEnded.get());
-        recovery = () -> {
-            if (endCause.isDone()) {
-                closeRecipe.run();
-            } else if (recipeEnded.get().toCompletableFuture().isDone()) {
-                endWithRecipe(started, recipeEnded.get());
+    void attach(CompletionStage<Void> started, Supplier<CompletionStage<Void>> recipeEnded, Runnable closeRecipe) {
+        FullHeap.whenDone(context.scheduler(), () -> endCause, (_, _) -> closeRecipe.run());
+        FullHeap.whenDone(context.scheduler(), recipeEnded, (_, failure) -> {
+            if (failure == null) {
+                close();
             } else {
-                recoverRecipe.run();
-            }
-        };
-    }
-
-    @Override
-    public void recover() {
-        Throwable cause = thrown;
-        if (cause != null) {
-            endForListener(cause);
-        }
-        posts.execute(() -> {}); // runs those that could not be dispatched
-        recovery.run();
-        if (endCause.isDone()) {
-            announceEnd();
-        }
-    }
-
-    private void endWithRecipe(CompletionStage<Void> started, CompletionStage<Void> recipeEnded) {
-        var _ = recipeEnded.whenComplete((closed, failure) -> {
-            try {
-                if (failure == null) {
-                    close();
-                } else {
-                    endForRecipe(started, EtcdException.causeOf(failure));
-                }
-            } catch (Error e) { // the future would hide it
-                if (!FullHeap.note(e)) {
-                    WorkLog.logIfError(e);
-                }
+                endForRecipe(started, EtcdException.causeOf(failure));
             }
         });
     }
@@ -243,7 +209,7 @@ final class ListenerSubscription implements Subscription, Tracked {
             } catch (Throwable e) { // also a checked exception of another JVM language
                 thrown = e;
                 FullHeap.note(e);
-                endForListener(e);
+                listenerEnd.run();
             } finally {
                 caller = null;
                 Turns.setExempt(wasExempt);
@@ -253,7 +219,7 @@ final class ListenerSubscription implements Subscription, Tracked {
 
     private void callByRevision(List<Change> changes) {
         int first = 0;
-        for (int next = 1; next <= changes.size() && !endCause.isDone(); next++) {
+        for (int next = 1; next <= changes.size() && isListening(); next++) {
             if (next == changes.size()
                     || changes.get(next).revision() != changes.get(first).revision()) {
                 listener.accept(changes.subList(first, next));
@@ -288,12 +254,24 @@ final class ListenerSubscription implements Subscription, Tracked {
 
     private @Nullable Exception attempt(Runnable call) {
         try {
-            if (!endCause.isDone()) {
+            if (isListening()) {
                 call.run();
             }
             return null;
         } catch (Exception e) {
             return e;
+        }
+    }
+
+    /** A listener that has thrown gets no later change, also while a full heap delays the end. */
+    private boolean isListening() {
+        return thrown == null && !endCause.isDone();
+    }
+
+    private void endIfThrown() {
+        Throwable cause = thrown;
+        if (cause != null) {
+            endForListener(cause);
         }
     }
 
@@ -314,22 +292,33 @@ final class ListenerSubscription implements Subscription, Tracked {
     }
 
     private void end(@Nullable Throwable cause, Runnable report) {
-        if (endCause.complete(Optional.ofNullable(cause))) {
-            report.run();
-            announceEnd();
+        if (endCause.isDone()) {
+            return;
+        }
+        try {
+            if (endCause.complete(Optional.ofNullable(cause))) {
+                report.run();
+            }
+        } finally {
+            announcement.run();
         }
     }
 
     private void announceEnd() {
+        if (!endCause.isDone()) {
+            return;
+        }
         Throwable cause = endCause.join().orElse(null);
+        // A dependent stage that had to wrap the cause itself would be dropped if it lacked memory.
+        Throwable failure =
+                cause == null || cause instanceof CompletionException ? cause : new CompletionException(cause);
         context.executor().execute(() -> {
-            if (cause == null) {
-                announcedEnd.complete(null);
-            } else { // a dependent stage that had to wrap the cause itself would be dropped if it lacked memory
-                announcedEnd.completeExceptionally(
-                        cause instanceof CompletionException ? cause : new CompletionException(cause));
+            try {
+                context.untrack(this);
+                var _ = failure == null ? announcedEnd.complete(null) : announcedEnd.completeExceptionally(failure);
+            } catch (OutOfMemoryError _) {
+                announcement.postpone();
             }
-            context.untrack(this); // last, so that a recovery can repeat this
         });
     }
 
@@ -340,9 +329,6 @@ final class ListenerSubscription implements Subscription, Tracked {
 
     @Override
     public void stopUserCode() {
-        if (endCause.isDone()) {
-            announceEnd(); // no recovery follows
-        }
         close();
     }
 

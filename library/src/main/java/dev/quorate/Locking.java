@@ -3,6 +3,7 @@ package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.Claim;
+import dev.quorate.recipe.FullHeap;
 import dev.quorate.recipe.LockQueues;
 import dev.quorate.recipe.Role;
 import dev.quorate.recipe.Turns;
@@ -32,14 +33,14 @@ final class Locking {
     private final ClaimScope scope;
     private final long startNanos;
 
-    private Locking(Context context, Bytes name, Role role) {
+    private Locking(Context context, Bytes name, Role role, long startNanos) {
         this.role = role;
         this.context = context;
         scope = new ClaimScope(
                 context,
                 role.equals(Role.LOCK) ? "the lock" : role.equals(Role.READ) ? "the read lock" : "the permit of",
                 name);
-        startNanos = context.scheduler().nanos();
+        this.startNanos = startNanos;
     }
 
     /** Returns the hold, or nothing after the wait. {@link Long#MAX_VALUE} nanoseconds are 292 years. */
@@ -48,17 +49,29 @@ final class Locking {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        Locking call = new Locking(context, name, role);
-        call.scope.begin();
+        long startNanos = context.scheduler().nanos();
+        while (true) {
+            try {
+                return new Locking(context, name, role, startNanos).attempt(name, waitNanos);
+            } catch (QuorateException e) {
+                if (!FullHeap.isOutage(e.getCause())) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Optional<Hold> attempt(Bytes name, long waitNanos) throws InterruptedException {
+        scope.begin();
         Hold hold = null;
         long cleanupNanos = CLEANUP_NANOS;
         try {
-            hold = call.acquire(name, waitNanos);
+            hold = acquire(name, waitNanos);
             cleanupNanos = waitNanos == 0 ? CLEANUP_NANOS : ANSWER_NANOS;
             return Optional.ofNullable(hold);
         } finally {
             if (hold == null) {
-                call.scope.close(Math.min(cleanupNanos, context.client().limitNanos));
+                scope.close(Math.min(cleanupNanos, context.client().limitNanos));
             }
         }
     }

@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A remote client survives an {@link OutOfMemoryError} of the application. Once the heap has room again, it logs a
  * warning, reconnects, and renews its leases. A lock whose TTL has passed is lost. Candidates and registrations
  * continue, but a waiting lock or candidate loses its place in the queue. Watches and views resume, but one that was
- * delivering a change may end instead. A write whose response was dropped fails at its time limit, with an unknown
- * outcome. A class whose initialization has failed stays unusable, and the work that needs it fails with a
+ * delivering a change may end instead. A write that has no response by then, or by its time limit, fails with an
+ * unknown outcome. A class whose initialization has failed stays unusable, and the work that needs it fails with a
  * {@link NoClassDefFoundError}.
  */
 @API(status = API.Status.STABLE)

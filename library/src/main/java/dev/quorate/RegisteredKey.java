@@ -134,16 +134,14 @@ final class RegisteredKey implements Registration {
         CompletableFuture<Void> end = new CompletableFuture<>(); // a callback of "over" would outlast the subscription
         followers.add(end);
         subscription.attach(
-                CompletableFuture.completedFuture(null),
-                () -> over.isDone() ? over : end,
-                () -> forget(post, end),
-                () -> {});
+                CompletableFuture.completedFuture(null), () -> over.isDone() ? over : end, () -> forget(post, end));
         return subscription;
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private void forget(Runnable post, CompletableFuture<Void> end) {
         followers.remove(end);
+        end.complete(null);
         synchronized (returnListeners) {
             returnListeners.remove(post);
         }

@@ -6,9 +6,6 @@ package dev.quorate;
  * for another one, and a leader task keeps the locks that it has taken until it has returned.
  */
 interface Tracked {
-    /** Starts again what a {@link dev.quorate.recipe.FullHeap} may have dropped. Does not block. */
-    default void recover() {}
-
     /** Signals the code of the user to stop. Does not block. */
     default void stopUserCode() {}
 

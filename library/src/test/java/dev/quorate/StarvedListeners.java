@@ -115,7 +115,7 @@ final class StarvedListeners {
         revision++;
         for (int round = 0; round < 5; round++) {
             scheduler.recoverIfNoted();
-            scheduler.runTimers();
+            scheduler.pass(Duration.ofSeconds(1)).forEach(Runnable::run);
             signal();
             for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
                 runIgnoringErrors(task);
@@ -144,6 +144,7 @@ final class StarvedListeners {
                 FullHeap.note(new OutOfMemoryError());
                 answering = false;
                 scheduler.recoverIfNoted();
+                scheduler.pass(Duration.ZERO).forEach(Runnable::run);
                 answering = true;
                 List.copyOf(answers).subList(1, answers.size()).forEach(Runnable::run);
                 yield answers.getFirst();

@@ -24,8 +24,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -70,7 +73,7 @@ class WaitingCallsTest implements Scheduler {
     private final List<Long> delays = new CopyOnWriteArrayList<>();
     private final AtomicInteger backgroundTasks = new AtomicInteger();
     private volatile Supplier<CompletableFuture<Object>> responses = CompletableFuture::new;
-    private volatile Runnable recovery = () -> {};
+    private final Queue<Runnable> recoveries = new ConcurrentLinkedQueue<>();
     private volatile long nanosPerWait;
     private final List<Thread> threads = new ArrayList<>();
     private final Services services = fake(
@@ -121,8 +124,9 @@ class WaitingCallsTest implements Scheduler {
     }
 
     @Override
-    public void afterFullHeap(Runnable recover) {
-        recovery = recover;
+    public void afterFullHeap(Runnable task, CompletionStage<?> until) {
+        recoveries.add(task);
+        var _ = until.whenComplete((_, _) -> recoveries.remove(task));
     }
 
     @AfterEach
@@ -454,8 +458,8 @@ class WaitingCallsTest implements Scheduler {
         next("put");
         responses = () -> new CompletableFuture<>() {
             @Override
-            public CompletableFuture<Object> whenComplete(BiConsumer<? super Object, ? super Throwable> dropped) {
-                return this;
+            public CompletableFuture<Object> whenComplete(BiConsumer<? super Object, ? super Throwable> action) {
+                return isDone() ? super.whenComplete(action) : this;
             }
         };
         waiting(() -> store.txn().commitOnce("receipt", LIMIT));
@@ -463,9 +467,9 @@ class WaitingCallsTest implements Scheduler {
         next("grant").response.complete(GRANTED);
         assertThat(requests).isEmpty();
 
-        recovery.run();
+        List.copyOf(recoveries).forEach(Runnable::run);
         next("txn");
-        recovery.run();
+        List.copyOf(recoveries).forEach(Runnable::run);
         waiting(() -> store.put("key", "value"));
         assertThat(requests).isEmpty();
     }

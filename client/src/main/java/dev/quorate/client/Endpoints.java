@@ -6,7 +6,6 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.client.channel.Channel;
-import dev.quorate.recipe.FullHeap;
 import dev.quorate.recipe.Scheduler;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -189,8 +188,8 @@ final class Endpoints implements Consumer<Endpoint> {
         return lastOutage.isEmpty() ? race.describe() : lastOutage;
     }
 
-    /** Gives up the connections, and the attempts to connect; see {@link FullHeap}. */
-    void recover() {
+    /** Gives up the connections, and the attempts to connect. */
+    void disconnect(EtcdException cause) {
         Race last;
         synchronized (this) {
             last = race;
@@ -199,7 +198,7 @@ final class Endpoints implements Consumer<Endpoint> {
             endpoint.suspect(endpoint.generation(), scheduler.nanos());
         }
         if (last != null) {
-            last.winner.completeExceptionally(FullHeap.failure());
+            last.winner.completeExceptionally(cause);
         }
     }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.guest;
 
-import dev.quorate.recipe.FullHeap;
+import dev.quorate.recipe.Retry;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -18,6 +18,7 @@ final class CallbackThreads implements Executor {
     private final ExecutorService pool = Executors.newCachedThreadPool(CallbackThreads::daemon);
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean waking = new AtomicBoolean();
+    private final Retry wakeUp = new Retry(this::wake);
 
     private static Thread daemon(Runnable work) {
         Thread thread = new Thread(work, "quorate-callback");
@@ -28,19 +29,17 @@ final class CallbackThreads implements Executor {
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
-        wake();
+        wakeUp.run();
     }
 
-    /** Makes sure that a thread takes the waiting tasks. Without memory, they wait for the next call. */
-    void wake() {
+    /** Makes sure that a thread takes the waiting tasks. */
+    private void wake() {
         if (!tasks.isEmpty() && waking.compareAndSet(false, true)) {
             try {
                 startWorker();
             } catch (Error e) {
                 waking.set(false);
-                if (!FullHeap.note(e)) {
-                    throw e;
-                }
+                throw e;
             }
         }
     }
@@ -56,7 +55,7 @@ final class CallbackThreads implements Executor {
     private void work() {
         waking.set(false);
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-            wake();
+            wakeUp.run();
             Thread.interrupted(); // the previous task may have left the flag set
             task.run();
         }

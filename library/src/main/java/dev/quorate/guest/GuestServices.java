@@ -112,11 +112,6 @@ public final class GuestServices {
         calls.drain(EtcdError.STOPPED.exception());
     }
 
-    /** Runs the callbacks for which no thread could be started. */
-    public void recover() {
-        ownThreads.wake();
-    }
-
     /**
      * Ends all futures and streams, and the idle threads. Call this method or {@link #drain} before the direct services
      * close. Idempotent.

@@ -2,6 +2,7 @@
 package dev.quorate.guest;
 
 import dev.quorate.recipe.FullHeap;
+import dev.quorate.recipe.Retry;
 import dev.quorate.recipe.WorkLog;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -16,6 +17,7 @@ public final class SerialCallbacks implements Executor {
     private final Executor executor;
     private final Consumer<Throwable> onFailure;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final Retry resumption = new Retry(() -> execute(() -> {}));
     private boolean running;
 
     /** The consumer receives what a callback has thrown, after it was logged. */
@@ -36,14 +38,17 @@ public final class SerialCallbacks implements Executor {
         try {
             executor.execute(this::drain);
         } catch (Error e) {
-            pause();
+            pause(e);
             throw e;
         }
     }
 
-    /** Leaves the waiting callbacks to the next call of {@link #execute}. */
-    private synchronized void pause() {
+    /** Leaves the waiting callbacks to the next call of {@link #execute}, which follows a full heap by itself. */
+    private synchronized void pause(Error cause) {
         running = false;
+        if (FullHeap.note(cause)) {
+            resumption.postpone();
+        }
     }
 
     /** Runs the first action of a subscription, and then the callbacks that it has caused, on the current thread. */
@@ -63,7 +68,7 @@ public final class SerialCallbacks implements Executor {
         try {
             runAll();
         } catch (Error e) { // while it has reported a failure
-            pause();
+            pause(e);
             throw e;
         }
     }

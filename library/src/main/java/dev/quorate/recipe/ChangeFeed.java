@@ -90,6 +90,7 @@ public final class ChangeFeed implements AutoCloseable {
         this.scheduler = turns.scheduler;
         this.range = range;
         this.listener = listener;
+        scheduler.afterFullHeap(() -> steps.execute(() -> reopenAfter(0)), ended);
     }
 
     /** Starts a watch at a revision, inclusive, or with 0 at the creation of the watcher. */
@@ -231,23 +232,20 @@ public final class ChangeFeed implements AutoCloseable {
         pull();
     }
 
-    /** Creates the watcher again; see {@link FullHeap}. */
-    public void recover() {
-        steps.execute(() -> {
-            closeStream();
-            retry.cancel(false);
-            checks++;
-            checking = false;
-            failures++; // the new watcher checks the history
-            open();
-        });
+    /** Drops the watcher and its check. The next watcher starts at the next revision, and checks the history. */
+    private void reopenAfter(long pauseNanos) {
+        closeStream();
+        retry.cancel(false);
+        checks++;
+        checking = false;
+        failures++;
+        later(this::open, pauseNanos);
     }
 
     /** After a lack of memory, the watch continues, unless its listener may have missed a change. */
     private void crash(Throwable cause) {
         if (FullHeap.note(cause) && !delivering) {
-            closeStream();
-            later(this::recover, IDLE_PROGRESS_NANOS);
+            reopenAfter(IDLE_PROGRESS_NANOS);
         } else {
             end(cause);
         }
@@ -303,8 +301,7 @@ public final class ChangeFeed implements AutoCloseable {
         // Another member may follow one that stops. If there is none, the next creation is refused.
         if (Transients.ofWatch(failure) || (created && failure.is(EtcdError.STOPPED))) {
             log.failed(failure);
-            closeStream();
-            later(this::open, Transients.watchPauseNanos(failures++));
+            reopenAfter(Transients.watchPauseNanos(failures));
         } else {
             end(failure);
         }

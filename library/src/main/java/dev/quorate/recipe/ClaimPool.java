@@ -88,11 +88,6 @@ public final class ClaimPool {
         });
     }
 
-    /** See {@link FullHeap}. */
-    public void recover() {
-        stream.recover();
-    }
-
     /** Keeps nothing from now on. The result completes when the revocations of the unused leases have ended. */
     public CompletableFuture<Void> close() {
         stream.close();

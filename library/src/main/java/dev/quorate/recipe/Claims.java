@@ -82,6 +82,7 @@ public final class Claims {
     public LockQueues.Waiter await(
             LockQueues queues, LockQueues.Target lock, Services services, BooleanSupplier waits) {
         LockQueues.Waiter waiter = queues.new Waiter(lock, services, this, waits);
+        scheduler.afterFullHeap(waiter::interrupt, waiter.ended());
         add(waiters, waiter, waiter.ended());
         waiter.join();
         return waiter;
@@ -192,13 +193,6 @@ public final class Claims {
     /** Lets the claims that hold keep their keys after {@link #close}, until their leases expire. */
     public void keepKeys() {
         copy(unrevoked).forEach(Claim::keepKey);
-    }
-
-    /** See {@link FullHeap}. */
-    public void recover() {
-        copy(unrevoked).forEach(Claim::recover);
-        copy(standing).forEach(StandingClaim::recover);
-        copy(waiters).forEach(LockQueues.Waiter::recover);
     }
 
     /** Stops the revocations that are still pending after {@link #close}. Their leases expire. */

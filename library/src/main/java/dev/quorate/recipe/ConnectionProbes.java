@@ -66,9 +66,10 @@ public final class ConnectionProbes {
         intervalNanos = Math.clamp((validNanos - PAUSE_NANOS) / 3, INTERVAL_NANOS_MIN, INTERVAL_NANOS_MAX);
         reads = new Attempts(scheduler, false, new WorkLog(scheduler, null));
         deadlineNanos = scheduler.nanos() + READ_NANOS; // the first probe may have to load classes and connect
+        scheduler.afterFullHeap(this::probeNow, ended);
     }
 
-    /** Starts the probes, or continues them after a {@link FullHeap}. */
+    /** Sends a probe now, and counts the interval from it. */
     public void probeNow() {
         steps.execute(this::probe);
     }

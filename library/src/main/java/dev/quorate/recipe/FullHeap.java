@@ -5,6 +5,10 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.text.FailureText;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Record of the {@link OutOfMemoryError}s that clients in this JVM have met. Thread-safe.
  *
  * <p>Such an error can drop any callback, and while the heap is full, not even its handler runs. So a thread only notes
- * it here, which allocates nothing. When the heap has room again, each {@linkplain Scheduler#afterFullHeap scheduler}
- * calls the {@code recover} methods of its client. These start again what may have been dropped, and must be harmless
- * if nothing was.
+ * it here, which allocates nothing. When the heap has room again, the timer thread runs each postponed {@link Retry}.
+ * Then it {@linkplain Scheduler#afterFullHeap starts an outage}: all connections, requests and waiting claims of its
+ * client end with {@link #failure}, and their owners continue as after any other outage. A claim that holds stays.
  */
 @API(status = API.Status.INTERNAL)
 public final class FullHeap {
@@ -60,7 +64,7 @@ public final class FullHeap {
         return false;
     }
 
-    private static synchronized void count() {
+    static synchronized void count() {
         errors++;
     }
 
@@ -71,6 +75,33 @@ public final class FullHeap {
     /** Throws if the heap is full. That also reveals a fault whose errors other libraries have swallowed. */
     static void requireRoom() {
         probe = new byte[PROBE_BYTES];
+    }
+
+    /** Like {@link CompletionStage#whenComplete}, but no full heap drops the action. It must be safe to run twice. */
+    public static <T> void whenDone(
+            Scheduler scheduler,
+            Supplier<? extends CompletionStage<T>> stage,
+            BiConsumer<T, @Nullable Throwable> action) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        Runnable observe = () -> {
+            var _ = stage.get().whenComplete((value, failure) -> {
+                try {
+                    action.accept(value, failure);
+                    done.complete(null);
+                } catch (Error e) { // the future would hide it
+                    if (!note(e)) {
+                        WorkLog.logIfError(e);
+                    }
+                }
+            });
+        };
+        scheduler.afterFullHeap(observe, done);
+        observe.run();
+    }
+
+    /** Returns whether a failure is that of {@link #failure}. */
+    public static boolean isOutage(@Nullable Throwable failure) {
+        return failure instanceof EtcdException && TEXT.equals(failure.getMessage());
     }
 
     /** Returns the failure of work that was interrupted. It may be retried. */

@@ -147,8 +147,8 @@ public final class LeaseKeeper implements AutoCloseable {
         timer = scheduler.schedule(this::renew, delayNanos);
     }
 
-    /** Renews the lease now; see {@link FullHeap}. */
-    synchronized void recover() {
+    /** Renews the lease without waiting for its timer, or for a renewal in flight. */
+    synchronized void renewNow() {
         if (!ended) {
             renewAfter(0);
         }

@@ -229,6 +229,7 @@ public final class LocalView implements AutoCloseable {
                         .limit(Math.min(listing.limit, pageSize))
                         .build());
         pending = call;
+        scheduler.afterFullHeap(() -> call.completeExceptionally(FullHeap.failure()), call);
         steps.when(call, (page, failure) -> {
             if (ended.isDone()) {
                 return;
@@ -299,34 +300,24 @@ public final class LocalView implements AutoCloseable {
     }
 
     private void follow(ChangeFeed followed) {
-        steps.when(followed.ended(), (closed, failure) -> {
-            if (feed != followed) {
-                return;
-            }
-            feed = null;
-            Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
-            if (cause instanceof HistoryReplaced) {
-                onReplaced(cause);
-            }
-            if (replaced || cause instanceof HistoryCompacted) {
-                steps.after(delivery, this::list);
-            } else {
-                end(cause);
-            }
-        });
-    }
-
-    /** Continues the watch, or repeats the request for a page; see {@link FullHeap}. */
-    public void recover() {
-        steps.execute(() -> {
-            if (feed != null && feed.ended().toCompletableFuture().isDone()) {
-                follow(feed);
-            } else if (feed != null) {
-                feed.recover();
-            } else if (pending instanceof CompletableFuture<?> page) {
-                page.completeExceptionally(FullHeap.failure());
-            }
-        });
+        FullHeap.whenDone(
+                scheduler,
+                followed::ended,
+                (closed, failure) -> steps.execute(() -> {
+                    if (feed != followed) {
+                        return;
+                    }
+                    feed = null;
+                    Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
+                    if (cause instanceof HistoryReplaced) {
+                        onReplaced(cause);
+                    }
+                    if (replaced || cause instanceof HistoryCompacted) {
+                        steps.after(delivery, this::list);
+                    } else {
+                        end(cause);
+                    }
+                }));
     }
 
     private CompletionStage<?> onChanges(List<Event> events, long revision) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
@@ -95,29 +96,24 @@ public final class LockQueues {
             change(target, queue -> queue.join(this));
         }
 
-        /** Ends the wait if the outcome was dropped; see {@link FullHeap}. */
-        void recover() {
+        /** Ends the wait after a {@link FullHeap}, together with the shared claim and its other waiters. */
+        void interrupt() {
             change(target, queue -> {
-                if (!queue.waiters.contains(this) && joined != null) {
+                if (queue.waiters.contains(this)) {
+                    queue.fail(FullHeap.failure());
+                } else if (joined != null) {
                     queue.effects.add(() -> end(acquired == null ? FullHeap.failure() : null));
                 }
             });
         }
 
-        private void end(@Nullable Throwable failure) {
+        private void end(@Nullable Throwable cause) {
+            // A copy that had to wrap the cause itself would never complete if it lacked memory.
+            Throwable failure = cause == null ? null : new CompletionException(cause);
             for (CompletableFuture<Void> each : List.of(ended, answered)) {
                 var _ = failure == null ? each.complete(null) : each.completeExceptionally(failure);
             }
         }
-    }
-
-    /** Replaces the claims that wait; see {@link FullHeap}. */
-    public void recover() {
-        List<Target> all;
-        synchronized (this) {
-            all = List.copyOf(queues.keySet());
-        }
-        all.forEach(target -> change(target, Queue::releaseShared));
     }
 
     /**
@@ -205,9 +201,9 @@ public final class LockQueues {
         private void releaseShared() {
             Claim claim = shared;
             if (claim != null) {
-                shared = null;
                 first().owner.adopt(claim);
                 effects.add(claim::release);
+                shared = null;
             }
         }
 
@@ -253,8 +249,10 @@ public final class LockQueues {
         }
 
         private void fail(Throwable cause) {
-            releaseShared();
-            List.copyOf(waiters).forEach(waiter -> remove(waiter, cause));
+            if (!FullHeap.note(cause)) { // or else the waiters are interrupted once the heap has room
+                releaseShared();
+                List.copyOf(waiters).forEach(waiter -> remove(waiter, cause));
+            }
         }
 
         /** Returns whether the claim takes a place behind other keys. */
@@ -300,8 +298,8 @@ public final class LockQueues {
             }
             expiries = 0;
             Waiter winner = first();
-            shared = null;
             winner.owner.adopt(claim);
+            shared = null;
             winner.acquired = claim;
             remove(winner, null);
             if (target.role.limit() > 1) { // the next claim may be granted too

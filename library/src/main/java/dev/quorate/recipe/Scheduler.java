@@ -2,6 +2,8 @@
 package dev.quorate.recipe;
 
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.apiguardian.api.API;
 
@@ -29,8 +31,16 @@ public interface Scheduler {
         return this;
     }
 
-    /** Runs a task after each {@link FullHeap}, until {@link #release}. Tasks run in the order of these calls. */
-    default void afterFullHeap(Runnable recovery) {}
+    /** Runs a task after each {@link FullHeap}, and keeps looking for one until {@link #release}. */
+    default void afterFullHeap(Runnable task) {
+        afterFullHeap(task, new CompletableFuture<>());
+    }
+
+    /**
+     * Runs a task after each {@link FullHeap}, until a stage completes. Tasks run in the order of these calls. A task
+     * must not block, and must be harmless if no callback was dropped or its work has just ended. Takes no lock.
+     */
+    default void afterFullHeap(Runnable task, CompletionStage<?> until) {}
 
     /** Ends an idle thread now, and waits briefly for that. Pending and later tasks still run. */
     default void release() {}

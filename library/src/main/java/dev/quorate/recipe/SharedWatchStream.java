@@ -76,18 +76,10 @@ final class SharedWatchStream {
         });
     }
 
-    /** Fails all watchers, whose owners then read again; see {@link FullHeap}. */
-    void recover() {
-        steps.execute(() -> crash(FullHeap.failure()));
-    }
-
     /** The watchers may have missed a response, so none may go on. */
     private void crash(Throwable cause) {
-        Stream broken = current;
-        current = null;
-        if (broken != null) {
-            List.copyOf(broken.watchers.values()).forEach(watcher -> watcher.ended.completeExceptionally(cause));
-            broken.closeIfUnused();
+        if (current != null) {
+            current.fail(cause);
         }
     }
 
@@ -95,7 +87,17 @@ final class SharedWatchStream {
         private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
         private final Queue<Long> unanswered = new ArrayDeque<>(); // a refusal does not name its request
         private final WatchStream source = watches.open(() -> steps.execute(this::drain));
+        private final CompletableFuture<Void> closed = new CompletableFuture<>();
         private @Nullable Future<?> timer;
+
+        Stream() {
+            scheduler.afterFullHeap(() -> steps.execute(() -> fail(FullHeap.failure())), closed);
+        }
+
+        void fail(Throwable cause) {
+            retire();
+            List.copyOf(watchers.values()).forEach(watcher -> watcher.ended.completeExceptionally(cause));
+        }
 
         void add(Watcher watcher, WatchCreateRequest request) {
             long id = request.watchId();
@@ -127,6 +129,7 @@ final class SharedWatchStream {
             } else {
                 current = current == this ? null : current;
                 source.close();
+                closed.complete(null);
             }
         }
 

@@ -53,6 +53,7 @@ public final class StandingClaim {
         this.task = task;
         this.pauses = new Attempts(scheduler, embedded, log);
         this.log = log;
+        scheduler.afterFullHeap(this::recover, ended);
     }
 
     void claim(int failures) {
@@ -107,7 +108,7 @@ public final class StandingClaim {
     }
 
     /** Replaces the claim unless its task runs; see {@link FullHeap}. */
-    void recover() {
+    private void recover() {
         steps.execute(() -> {
             Claim claim = current;
             if (claim != null && (term == null || term.isDone())) {

@@ -3,11 +3,14 @@ package dev.quorate.recipe;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -22,16 +25,17 @@ final class SystemScheduler implements Scheduler {
     private static final long CHECK_NANOS = 1_000_000_000;
     private static final long JOIN_MILLIS = 250;
 
-    private final List<Runnable> recoveries = new CopyOnWriteArrayList<>();
-    private final NavigableSet<Task> tasks = new TreeSet<>(); // guarded by this, like the next six fields
+    private final Map<Long, Runnable> recoveries = new ConcurrentSkipListMap<>();
+    private final AtomicLong recoveryNumbers = new AtomicLong();
+    private final NavigableSet<Task> tasks = new TreeSet<>(); // guarded by this, like the next seven fields
     private @Nullable Thread thread;
     private @Nullable Thread latest;
     private long scheduled;
     private long busyNanos;
     private long wakeNanos; // when the thread looks at the tasks again
     private boolean released;
-    private @Nullable Task interrupted; // by a lack of memory; confined to the thread, like the fields below
-    private long checkNanos = nanos();
+    private boolean watchesHeap;
+    private long checkNanos = nanos(); // confined to the thread, like the next field
     private long recoveredErrors = FullHeap.errors();
 
     @Override
@@ -61,7 +65,15 @@ final class SystemScheduler implements Scheduler {
     public synchronized void afterFullHeap(Runnable recovery) {
         FullHeap.prepare();
         startThread();
-        recoveries.add(recovery);
+        watchesHeap = true;
+        Scheduler.super.afterFullHeap(recovery);
+    }
+
+    @Override
+    public void afterFullHeap(Runnable recovery, CompletionStage<?> until) {
+        Long number = recoveryNumbers.getAndIncrement();
+        recoveries.put(number, recovery);
+        var _ = until.whenComplete((_, _) -> recoveries.remove(number));
     }
 
     private void startThread() {
@@ -81,7 +93,7 @@ final class SystemScheduler implements Scheduler {
             synchronized (this) {
                 long now = nanos();
                 Task first = tasks.isEmpty() ? null : tasks.first();
-                if (first != null || interrupted != null || !recoveries.isEmpty()) {
+                if (first != null || watchesHeap || Retry.anyPostponed()) {
                     busyNanos = now;
                 } else if (released || now - busyNanos >= IDLE_NANOS) {
                     thread = null;
@@ -98,25 +110,12 @@ final class SystemScheduler implements Scheduler {
             if (due == null) {
                 LockSupport.parkNanos(waitNanos);
             } else {
-                runOrKeep(due);
+                due.attempt.run();
             }
             if (nanos() - checkNanos >= 0) {
                 check();
                 checkNanos = nanos() + CHECK_NANOS;
             }
-        }
-    }
-
-    private void runOrKeep(Task task) {
-        try {
-            if (!task.isCancelled()) {
-                runLogged(task.work);
-                task.run();
-            }
-        } catch (OutOfMemoryError e) {
-            FullHeap.note(e);
-            task.next = interrupted;
-            interrupted = task;
         }
     }
 
@@ -135,21 +134,13 @@ final class SystemScheduler implements Scheduler {
         try {
             FullHeap.requireRoom();
             long errors = FullHeap.errors();
-            if (errors == recoveredErrors) {
-                return;
+            if (Retry.anyPostponed()) {
+                runLogged(Retry::resume);
             }
-            Steps.resumeStalled();
-            Task next = interrupted;
-            interrupted = null;
-            while (next != null) {
-                Task task = next;
-                next = task.next;
-                runOrKeep(task);
+            if (errors != recoveredErrors) {
+                List.copyOf(recoveries.values()).forEach(SystemScheduler::runLogged);
+                recoveredErrors = errors;
             }
-            for (Runnable recovery : recoveries) {
-                runLogged(recovery);
-            }
-            recoveredErrors = errors;
         } catch (OutOfMemoryError e) {
             FullHeap.note(e);
         }
@@ -160,6 +151,7 @@ final class SystemScheduler implements Scheduler {
         Thread last;
         synchronized (this) {
             released = true;
+            watchesHeap = false;
             recoveries.clear();
             last = latest;
         }
@@ -181,16 +173,18 @@ final class SystemScheduler implements Scheduler {
 
     /** The future holds only the state, because it would keep an error of the work from the timer. */
     private final class Task extends FutureTask<Boolean> implements Comparable<Task> {
-        final Runnable work;
+        final Retry attempt;
         final long dueNanos;
         final long number;
 
-        @Nullable
-        Task next;
-
         Task(Runnable work, long dueNanos, long number) {
             super(() -> true);
-            this.work = work;
+            attempt = new Retry(() -> {
+                if (!isCancelled()) {
+                    runLogged(work);
+                    run();
+                }
+            });
             this.dueNanos = dueNanos;
             this.number = number;
         }

@@ -9,10 +9,8 @@ import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -64,7 +62,6 @@ public final class Turns {
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicInteger taken = new AtomicInteger();
     private final Set<Waiter> waiting = new ConcurrentSkipListSet<>();
-    private final Map<Waiter, Future<?>> outcomes = new ConcurrentSkipListMap<>(); // of those that a callback ends
 
     public Turns(Scheduler scheduler) {
         this(scheduler, TAKEN_MAX, new Turns(scheduler, READS_MAX, null));
@@ -188,16 +185,6 @@ public final class Turns {
         for (Waiter waiter : waiting) {
             waiter.failIfClosed();
         }
-    }
-
-    /** Frees the turns of the requests that have ended; see {@link FullHeap}. */
-    public void recover() {
-        outcomes.forEach((waiter, outcome) -> {
-            if (outcome.isDone()) {
-                waiter.leave();
-            }
-        });
-        dispatch();
     }
 
     private boolean tryTake(int count) {
@@ -404,8 +391,7 @@ public final class Turns {
         }
 
         <T> CompletableFuture<T> leaveAfter(CompletableFuture<T> outcome) {
-            outcomes.put(this, outcome);
-            var _ = outcome.whenComplete((_, _) -> leave());
+            FullHeap.whenDone(scheduler, () -> outcome, (_, _) -> leave());
             return outcome;
         }
 
@@ -417,7 +403,6 @@ public final class Turns {
             } else if (!released.getAndSet(true)) {
                 place.release(count);
             }
-            outcomes.remove(this);
         }
 
         @Override

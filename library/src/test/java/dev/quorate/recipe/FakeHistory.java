@@ -28,6 +28,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.BiFunction;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A store with a history, in virtual time. The test decides when a page is answered and a watcher is served. */
 final class FakeHistory implements Scheduler, Watches {
+    final List<Runnable> recoveries = new ArrayList<>();
     final List<Event> events = new ArrayList<>();
     final List<Watcher> watchers = new ArrayList<>();
     final Queue<Page> pages = new ArrayDeque<>();
@@ -164,6 +166,12 @@ final class FakeHistory implements Scheduler, Watches {
         Timer timer = new Timer(nanos + delayNanos, new FutureTask<>(task, true));
         timers.add(timer);
         return timer.task;
+    }
+
+    @Override
+    public void afterFullHeap(Runnable task, CompletionStage<?> until) {
+        recoveries.add(task);
+        var _ = until.whenComplete((_, _) -> recoveries.remove(task));
     }
 
     @Override

@@ -76,7 +76,7 @@ class FullHeapTest {
         steps.execute(() -> {
             throw new OutOfMemoryError();
         });
-        Steps.resumeStalled();
+        Retry.resume();
         Conditions.await("the handler", () -> !events.isEmpty());
     }
 

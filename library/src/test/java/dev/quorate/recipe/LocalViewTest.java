@@ -58,7 +58,7 @@ class LocalViewTest {
     void asksAgainForAPageThatAFullHeapHasDropped() {
         long listed = store.write("a1");
         store.pages.remove();
-        view.recover();
+        List.copyOf(store.recoveries).forEach(Runnable::run);
         store.settle();
         assertThat(view.state().revision()).isEqualTo(listed);
     }

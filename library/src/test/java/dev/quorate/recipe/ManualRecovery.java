@@ -1,46 +1,68 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.recipe;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 
 /** A scheduler that runs its timers, and recovers from a {@link FullHeap}, when the test says so. */
 public final class ManualRecovery implements Scheduler {
-    private final List<Runnable> recoveries = new ArrayList<>();
-    private final List<Runnable> timers = new ArrayList<>();
+    private record Timer(long dueNanos, Runnable task) {}
+
+    private final Queue<Runnable> recoveries = new ConcurrentLinkedQueue<>();
+    private final Queue<Timer> timers = new ConcurrentLinkedQueue<>();
     private long recoveredErrors = FullHeap.errors();
+    private volatile long nanos;
+
+    public ManualRecovery() {
+        FullHeap.prepare();
+    }
 
     @Override
     public long nanos() {
-        return 0;
+        return nanos;
     }
 
     @Override
     public Future<?> schedule(Runnable task, long delayNanos) {
-        FutureTask<Boolean> timer = new FutureTask<>(task, true);
+        CompletableFuture<Void> handle = new CompletableFuture<>();
+        Timer timer = new Timer(nanos + delayNanos, new Retry(() -> {
+            if (!handle.isDone()) {
+                task.run();
+                handle.complete(null);
+            }
+        }));
         timers.add(timer);
-        return timer;
+        var _ = handle.whenComplete((_, _) -> timers.remove(timer));
+        return handle;
     }
 
-    /** Runs the tasks that are scheduled so far, whatever their delay. */
-    public void runTimers() {
-        List.copyOf(timers).forEach(Runnable::run);
+    /** Advances the clock, and returns the tasks that are due. */
+    public List<Runnable> pass(Duration time) {
+        long now = nanos + time.toNanos();
+        nanos = now;
+        List<Runnable> due = new ArrayList<>();
+        timers.removeIf(timer -> timer.dueNanos <= now && due.add(timer.task));
+        return due;
     }
 
     @Override
-    public void afterFullHeap(Runnable recovery) {
-        FullHeap.prepare();
-        recoveries.add(recovery);
+    public void afterFullHeap(Runnable task, CompletionStage<?> until) {
+        recoveries.add(task);
+        var _ = until.whenComplete((_, _) -> recoveries.remove(task));
     }
 
     /** Runs the recoveries if an error was noted since they last succeeded. */
     public void recoverIfNoted() {
         long errors = FullHeap.errors();
+        Retry.resume();
         if (errors != recoveredErrors) {
-            Steps.resumeStalled();
-            recoveries.forEach(Runnable::run);
+            List.copyOf(recoveries).forEach(Runnable::run);
             recoveredErrors = errors;
         }
     }

@@ -5,6 +5,7 @@ import dev.quorate.client.RemoteServices;
 import dev.quorate.client.RemoteSettings;
 import dev.quorate.client.grpc.GrpcSettings;
 import dev.quorate.client.grpc.GrpcThreads;
+import dev.quorate.recipe.FullHeap;
 import dev.quorate.recipe.WorkLog;
 import dev.quorate.spi.Store;
 import dev.quorate.spi.StoreOptions;
@@ -66,7 +67,7 @@ public final class RemoteProvider implements StoreProvider {
         if (!options.followInterval().isZero()) {
             services.addMembers(options.followInterval());
         }
-        options.scheduler().afterFullHeap(services::recover);
+        options.scheduler().afterFullHeap(() -> services.disconnect(FullHeap.failure()));
         Runnable closer = () -> {
             try (threads) {
                 services.close();
