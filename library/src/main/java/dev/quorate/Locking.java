@@ -77,12 +77,7 @@ final class Locking {
     }
 
     private @Nullable Hold acquire(Bytes name, long waitNanos) throws InterruptedException {
-        // A shared claim gets one permit at a time, so a limited wait could end although permits are free.
-        boolean triesAlone = role.isPermit() && waitNanos > 0 && waitNanos < Long.MAX_VALUE;
-        Claim claim = triesAlone ? await(name, waitNanos, false) : null;
-        if (claim == null && (!triesAlone || left(waitNanos) > 0)) {
-            claim = await(name, waitNanos, waitNanos > 0);
-        }
+        Claim claim = await(name, waitNanos, waitNanos > 0);
         scope.user =
                 claim == null ? null : Thread.currentThread(); // before the check, so that a close sees one of them
         context.requireOpen();

@@ -468,7 +468,7 @@ public interface Quorate extends AutoCloseable {
     /**
      * Waits for a permit of a semaphore. Each call counts, also on one thread. A permit waits until fewer than
      * {@code limit} permits precede it, and for all earlier keys of locks and read locks with that name. The callers of
-     * one client wait with one key. Its key is {@code NAME/LEASE.permit-LIMIT}. Otherwise the rules of
+     * one client wait with up to {@code limit} keys. A key is {@code NAME/LEASE.permit-LIMIT}. Otherwise the rules of
      * {@link #lock(String)} apply.
      *
      * @param limit the number of permits, which is positive, and the same in all clients

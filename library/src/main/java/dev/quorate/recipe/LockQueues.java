@@ -6,24 +6,27 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Services;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The callers of one client that wait for locks. Thread-safe. Methods return at once.
  *
- * <p>All local waiters for a lock, or for the permits of one limit, share one {@link Claim}, so the store's queue has
- * at most one waiting key per client, and clients take turns. The claim goes to whichever waiter is first when it is
- * acquired. If it belonged to one waiter, an overloaded lock would never be granted, because the first waiter is always
- * about to time out.
+ * <p>All local waiters for a lock share one {@link Claim}, so the store's queue has at most one waiting key per client,
+ * and clients take turns. Those for the permits of one limit share up to that many claims, so they get free permits
+ * together. A claim goes to whichever waiter is first when it is acquired. If it belonged to one waiter, an overloaded
+ * lock would never be granted, because the first waiter is always about to time out.
  *
  * <p>A claim that leaves its queue, whether acquired or ended, passes to the {@link Claims} of a waiter. Closing those
  * therefore covers every lease.
@@ -58,6 +61,7 @@ public final class LockQueues {
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private @Nullable Claim acquired; // guarded by the queues, like the fields below
         private @Nullable Queue joined;
+        private long number; // in the order of arrival
         private long waitedBeforeNanos;
 
         Waiter(Target target, Services services, Claims owner, BooleanSupplier waits) {
@@ -148,9 +152,10 @@ public final class LockQueues {
         private final List<Runnable> effects = new ArrayList<>();
         private final Steps steps;
         private int expiries; // of shared claims, since the last answered write
-        private List<Waiter> asking = List.of(); // the unanswered waiters when the shared claim sent its write
-        private @Nullable Claim shared; // only while there are waiters
-        private boolean sharedIsQueued;
+        private long arrivals;
+        // No more claims than waiters, each with the number of arrivals when it has sent its write.
+        private final SequencedMap<Claim, Long> shared = new LinkedHashMap<>();
+        private final Set<Claim> entering = new LinkedHashSet<>(); // the shared claims that are not known to wait
         private @Nullable Claim holder;
         private Turns.@Nullable Place place; // of the latest shared claim
         private long waitedOffsetNanos;
@@ -167,8 +172,9 @@ public final class LockQueues {
             }
             waiters.add(waiter);
             waiter.joined = this;
+            waiter.number = ++arrivals;
             waiter.waitedBeforeNanos = waitedNanos();
-            if ((shared != null && sharedIsQueued) || (holder != null && holder.isHeld())) {
+            if (shared.size() > entering.size() || (holder != null && holder.isHeld())) {
                 effects.add(() -> waiter.answered.complete(null));
             } else {
                 unanswered.add(waiter);
@@ -176,8 +182,8 @@ public final class LockQueues {
         }
 
         void leave(Waiter waiter) {
-            if (waiters.size() == 1 && waiters.contains(waiter)) {
-                releaseShared();
+            if (waiters.size() == shared.size() && waiters.contains(waiter)) {
+                release(shared.lastEntry().getKey(), waiter);
             }
             remove(waiter, null);
         }
@@ -199,12 +205,18 @@ public final class LockQueues {
         }
 
         private void releaseShared() {
-            Claim claim = shared;
-            if (claim != null) {
-                first().owner.adopt(claim);
-                effects.add(claim::release);
-                shared = null;
-            }
+            List.copyOf(shared.keySet()).forEach(claim -> release(claim, first()));
+        }
+
+        private void release(Claim claim, Waiter owning) {
+            owning.owner.adopt(claim);
+            effects.add(claim::release);
+            forget(claim);
+        }
+
+        private void forget(Claim claim) {
+            shared.remove(claim);
+            entering.remove(claim);
         }
 
         private boolean anyWaits() {
@@ -212,14 +224,14 @@ public final class LockQueues {
         }
 
         void claimIfWanted() {
-            if (shared == null && (!unanswered.isEmpty() || anyWaits())) {
+            while (shared.size() < Math.min(target.role.limit(), waiters.size())
+                    && (entering.size() < unanswered.size() || anyWaits())) {
                 Claims owner = first().owner;
                 Claim claim = owner.create(first().services);
                 waitedOffsetNanos = waitedNanos() - owner.place().waitedNanos();
                 place = owner.place();
-                shared = claim;
-                sharedIsQueued = false;
-                asking = List.of();
+                shared.put(claim, 0L);
+                entering.add(claim);
                 int failures = expiries;
                 effects.add(() -> start(claim, owner, failures));
             }
@@ -258,39 +270,43 @@ public final class LockQueues {
         /** Returns whether the claim takes a place behind other keys. */
         private boolean beforeWrite(Claim claim) {
             synchronized (LockQueues.this) {
-                if (shared == claim) {
-                    asking = List.copyOf(unanswered);
-                }
+                shared.replace(claim, arrivals);
                 return anyWaits();
             }
         }
 
         private void onEntered(Claim claim) {
-            if (shared != claim) {
+            Long asked = shared.get(claim);
+            if (asked == null) {
                 return;
             }
             expiries = 0;
-            sharedIsQueued = claim.isQueued();
-            if (sharedIsQueued) {
-                answer(List.copyOf(unanswered));
+            entering.remove(claim);
+            if (claim.isQueued()) {
+                answer(arrivals);
             } else {
-                answer(asking); // for a later caller, the lock may have been free
-                releaseShared();
+                answer(asked); // for a later caller, the lock may have been free
+                release(claim, first());
             }
         }
 
-        private void answer(List<Waiter> informed) {
+        /** Answers the waiters up to a number, except the first ones, for which claims may still be granted at once. */
+        private void answer(long number) {
+            Set<Waiter> hopeful = waiters.stream().limit(entering.size()).collect(Collectors.toSet());
+            List<Waiter> informed = unanswered.stream()
+                    .filter(waiter -> waiter.number <= number && !hopeful.contains(waiter))
+                    .toList();
             informed.forEach(unanswered::remove);
             effects.add(() -> informed.forEach(waiter -> waiter.answered.complete(null)));
         }
 
         private void onOutcome(Claim claim, @Nullable Throwable failure) {
-            if (shared != claim) {
+            if (!shared.containsKey(claim)) {
                 return;
             }
             if (failure != null && Claim.isExpiry(failure)) {
                 expiries++;
-                releaseShared();
+                release(claim, first());
                 return;
             } else if (failure != null) {
                 fail(EtcdException.causeOf(failure));
@@ -299,14 +315,17 @@ public final class LockQueues {
             expiries = 0;
             Waiter winner = first();
             winner.owner.adopt(claim);
-            shared = null;
+            forget(claim);
             winner.acquired = claim;
             remove(winner, null);
             if (target.role.limit() > 1) { // the next claim may be granted too
+                if (shared.size() > entering.size()) {
+                    answer(arrivals);
+                }
                 return;
             }
             holder = claim;
-            answer(List.copyOf(unanswered));
+            answer(arrivals);
             effects.add(() -> {
                 var _ = claim.revoked()
                         .whenComplete((done, ignored) -> change(target, queue -> {

@@ -76,8 +76,8 @@ public record Role(String suffix, long limit) {
     }
 
     /**
-     * Returns whether the callers of one client wait with one key. Readers do not, because all that wait for a writer
-     * must hold together. Nor does a permit that must not wait, because the shared key may just have been granted.
+     * Returns whether the callers of one client share their keys. Readers do not, because all that wait for a writer
+     * must hold together. Nor does a permit that must not wait, because a shared key may just have been granted.
      */
     public boolean sharesClaims(boolean waits) {
         return equals(LOCK) || (waits && isPermit());

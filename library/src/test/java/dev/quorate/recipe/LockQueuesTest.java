@@ -36,9 +36,13 @@ class LockQueuesTest {
     }
 
     private Waiter call(LockQueues client, boolean waits) {
+        return call(client, LOCK, waits);
+    }
+
+    private Waiter call(LockQueues client, LockQueues.Target target, boolean waits) {
         Claims owner = new Claims(store, 10, true, new WorkLog(store, null), null, new Turns(store).place());
         owners.add(owner);
-        return owner.await(client, LOCK, store.services, () -> waits);
+        return owner.await(client, target, store.services, () -> waits);
     }
 
     private List<Waiter> lock(LockQueues client, int callers) {
@@ -65,6 +69,46 @@ class LockQueuesTest {
             costs.add(store.calls);
         }
         assertThat(costs).containsOnly(costs.get(0));
+    }
+
+    private List<Waiter> permits(int limit, int callers) {
+        var target = new LockQueues.Target(Bytes.EMPTY, LOCK.name(), Bytes.EMPTY, Role.permit(limit), null);
+        return Stream.generate(() -> call(here, target, true)).limit(callers).toList();
+    }
+
+    @Test
+    void aClientTakesFreePermitsTogetherAndWaitsWithUpToTheLimitOfKeys() {
+        List<Runnable> answers =
+                Stream.generate(() -> store.delayNextAnswer("txn")).limit(5).toList();
+        List<Waiter> waiters = permits(5, 20);
+        assertThat(store.keys).hasSize(5);
+        answers.forEach(Runnable::run);
+        assertThat(store.keys).hasSize(10);
+        assertThat(waiters).allMatch(waiter -> waiter.answered().isDone());
+
+        Stream.generate(() -> store.delayNext("txn")).limit(5).forEach(_ -> {});
+        waiters.subList(0, 5).forEach(waiter -> held(waiter).release());
+        waiters.subList(5, 10).forEach(LockQueuesTest::held);
+    }
+
+    @Test
+    void aPermitsCallerThatLeavesTakesTheLatestKeyAway() {
+        List<Waiter> waiters = permits(2, 4);
+        assertThat(waiters.get(2).leave()).isNull();
+        assertThat(store.leases).containsExactly(1L, 2L, 3L);
+        held(waiters.get(0)).release();
+        held(waiters.get(3));
+    }
+
+    @Test
+    void aCallerIsNotRefusedWhileAFreePermitIsOnItsWay() {
+        permits(2, 1);
+        Runnable answer = store.delayNextAnswer("txn");
+        List<Waiter> late = permits(2, 2);
+        assertThat(late.get(0).answered()).isNotDone();
+        assertThat(late.get(1).answered()).isCompleted();
+        answer.run();
+        held(late.get(0));
     }
 
     @Test
