@@ -36,6 +36,7 @@ final class ServedCall {
             bind(LeaseMethods.GRANT, (api, request) -> api.leases().grant(request)),
             bind(LeaseMethods.REVOKE, (api, request) -> api.leases().revoke(request.id())),
             bind(LeaseMethods.KEEP_ALIVE, (api, request) -> api.leases().keepAlive(request.id())),
+            bind(LeaseMethods.TIME_TO_LIVE, (api, request) -> api.leases().timeToLive(request.id(), request.keys())),
             bind(LeaseMethods.RELEASE, (api, request) -> HoldCalls.servedBy(api).release(request)),
             bind(LeaseMethods.GRANTS, (api, request) -> HoldCalls.servedBy(api).grants(request)),
             bind(ClusterMethods.MEMBER_LIST, (api, request) -> api.cluster().memberList(request.linearizable())),
