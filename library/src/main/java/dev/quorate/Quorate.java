@@ -36,10 +36,11 @@ import org.jspecify.annotations.Nullable;
  * An instance and its namespaces have up to 1,024 requests in flight, or fewer that write about 4 MiB. Further calls
  * wait for their turn, in the order in which they began. The wait counts towards the timeout. A call that has waited
  * for half of that fails without sending its request, and so does one that is interrupted or whose store is closed. Its
- * outcome is then unknown only if that of an earlier attempt was. Lease renewals, releases, watches, views, the calls
- * of their listeners, and {@link #services} never wait for a turn. A listener can still wait for another caller that
- * does: one that writes the same registered key, or that has asked for the same lock before it. {@link #lock(String)}
- * and {@link #lead(String, String, LeaderTask)} have no timeout, so they wait for their turns however long it takes.
+ * outcome is then unknown only if that of an earlier attempt was. Watches, views and the reads of a lock's queue have
+ * separate turns, and wait for those until their caller's timeout, if any. Lease renewals, releases, the calls of
+ * listeners, and {@link #services} never wait for a turn. A listener can still wait for another caller that does: one
+ * that writes the same registered key, or that has asked for the same lock before it. {@link #lock(String)} and
+ * {@link #lead(String, String, LeaderTask)} have no timeout, so they wait for their turns however long it takes.
  *
  * <p>A remote client survives an {@link OutOfMemoryError} of the application. Once the heap has room again, it logs a
  * warning, reconnects, and renews its leases. A lock whose TTL has passed is lost. Candidates and registrations

@@ -26,6 +26,9 @@ final class Endpoint {
     /** Time of the last response to a call that requires a leader. */
     volatile long heardNanos;
 
+    /** Time of the last response that the member could not give without its leader, unlike that of a watch. */
+    volatile long servedNanos;
+
     /** Whether bytes of any response have arrived since the last probe began. */
     volatile boolean receiving;
 
@@ -44,6 +47,7 @@ final class Endpoint {
         this.url = url;
         this.channel = channel;
         this.heardNanos = nowNanos;
+        this.servedNanos = nowNanos - PROBE_NANOS;
         this.avoidedUntilNanos = nowNanos;
         this.keptUntilNanos = nowNanos;
         this.onClosed = onClosed;

@@ -37,6 +37,7 @@ final class Endpoints implements Consumer<Endpoint> {
     private final Set<Endpoint> open = ConcurrentHashMap.newKeySet(); // also retired ones that have calls
     private volatile List<Endpoint> all = List.of(); // changed under the lock of this, like the fields below
     private volatile boolean closed;
+    private volatile long connectedNanos;
     private int current;
     private @Nullable Race race;
     private String lastOutage = "";
@@ -46,6 +47,7 @@ final class Endpoints implements Consumer<Endpoint> {
         this.channels = channels;
         this.settings = settings;
         this.scheduler = settings.scheduler();
+        this.connectedNanos = scheduler.nanos();
         set(urls);
         current = Math.floorMod(scheduler.nanos() / 1000, all.size()); // so that short commands use all members
     }
@@ -129,8 +131,20 @@ final class Endpoints implements Consumer<Endpoint> {
         return started.winner;
     }
 
-    private synchronized Endpoint current() {
+    synchronized Endpoint current() {
         return all.get(current);
+    }
+
+    /** Returns one of the other endpoints, in turn by a number, or the given one if there is no other. */
+    Endpoint other(Endpoint endpoint, int number) {
+        List<Endpoint> others = new ArrayList<>(all);
+        others.remove(endpoint);
+        return others.isEmpty() ? endpoint : others.get(Math.floorMod(number, others.size()));
+    }
+
+    /** Returns whether calls have had to wait for a connection after a time. */
+    boolean hasConnectedSince(long nanos) {
+        return connectedNanos - nanos > 0;
     }
 
     private Endpoint nextInTurn() {
@@ -266,6 +280,7 @@ final class Endpoints implements Consumer<Endpoint> {
                 stopTimer();
                 if (!winner.isDone() && all.contains(endpoint)) {
                     current = all.indexOf(endpoint);
+                    connectedNanos = scheduler.nanos();
                     warned = false;
                     lastOutage = "";
                 }

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Watchers on one stream, which resume on any endpoint. They keep their ids, whatever ids the members choose.
  *
- * <p>One watcher is created at a time, because a refusal does not say which request it answers.
+ * <p>One watcher is created at a time, because a refusal does not say which request it answers. Each creation and
+ * resumption takes a turn among those of all streams, so that thousands of them do not look like a silent member.
  */
 final class RemoteWatchStream extends Exchange implements WatchStream {
     /** Size of the queue from which no further response is read. */
@@ -49,8 +50,9 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
     private ResponseHeader header = ResponseHeader.ofRevision(0);
     private long nextId;
     private boolean progressWanted;
-    private long timelyUntilNanos = scheduler.nanos() + RESTART_NANOS;
-    private boolean delayed; // the pending requests may have waited through an outage
+    private final long openedNanos = scheduler.nanos();
+    private boolean wasReady;
+    private long delayed; // number of the next creations that may have waited through an outage
     private Remote remote = new Remote();
 
     RemoteWatchStream(Calls calls, Runnable onAvailable) {
@@ -106,6 +108,11 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
     }
 
     @Override
+    public boolean isResuming() {
+        return !isAnswered();
+    }
+
+    @Override
     public void close() {
         closed = true;
         responses.clear();
@@ -125,15 +132,33 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
     }
 
     @Override
+    boolean startsInTurn() {
+        return true;
+    }
+
+    @Override
     void onReady() {
         remote = new Remote();
-        delayed = scheduler.nanos() - timelyUntilNanos >= 0;
-        timelyUntilNanos = scheduler.nanos();
+        boolean outage = wasReady
+                || (scheduler.nanos() - openedNanos >= RESTART_NANOS
+                        && calls.session().endpoints.hasConnectedSince(openedNanos));
+        delayed = outage
+                ? requests.stream().filter(WatchCreateRequest.class::isInstance).count()
+                : 0;
+        wasReady = true;
         remote.toResume.addAll(watchers.values());
         if (progressWanted && !(requests.peekLast() instanceof WatchProgressRequest)) {
             requests.add(new WatchProgressRequest());
         }
+        proceedInTurn();
+    }
+
+    /** Keeps the turn only for a creation whose response does not wait for the caller's polls. */
+    private void proceedInTurn() {
         proceed();
+        if (remote.creating == null || remote.stalled) {
+            endTurn();
+        }
     }
 
     /** Serves the resumptions and then the requests, in order, until one has to wait. */
@@ -141,12 +166,14 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
         while (remote.creating == null) {
             WatchRequest request = requests.peek();
             if (isReady() && !remote.toResume.isEmpty()) {
+                if (!takeTurn(this::proceedInTurn)) {
+                    return;
+                }
                 Watcher watcher = remote.toResume.remove();
                 if (watcher.equals(watchers.get(watcher.id))) {
                     sendCreation(watcher);
                 }
             } else if (request == null) {
-                delayed = false;
                 return;
             } else if (request instanceof WatchCancelRequest cancel) {
                 requests.remove();
@@ -160,6 +187,9 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
                 begin();
                 return;
             } else if (request instanceof WatchCreateRequest create) {
+                if (!takeTurn(this::proceedInTurn)) {
+                    return;
+                }
                 sendCreation(new Watcher(create)); // the request stays until it is answered
             } else {
                 progressWanted = true;
@@ -206,6 +236,7 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
     void onResponse(Bytes message) {
         WatchResponse response = WatchMethods.WATCH.response().decode(message);
         header = response.header();
+        endTurn();
         Watcher creating = remote.creating;
         Watcher watcher = remote.byId.get(response.watchId());
         if (response.created() && response.canceled() && canLogIn(response.cancelReason())) {
@@ -232,7 +263,7 @@ final class RemoteWatchStream extends Exchange implements WatchStream {
     private void onCreated(Watcher watcher, WatchResponse response) {
         remote.creating = null;
         watcher.remoteId = response.watchId();
-        boolean resumed = watcher.created || delayed;
+        boolean resumed = watcher.created || delayed-- > 0;
         if (!watcher.created) {
             requests.remove();
             if (!response.canceled()) {

@@ -8,6 +8,7 @@ import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.model.LeaseKeepAliveRequest;
 import dev.quorate.api.model.LeaseKeepAliveResponse;
 import dev.quorate.api.rpc.LeaseMethods;
+import dev.quorate.client.channel.Channel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,18 +20,25 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Renewals of many leases on one stream. A lease has at most one request in flight. Callers who come meanwhile share
  * the next one, so a response always proves a renewal after the call.
  *
  * <p>Without a response within 500 ms, or twice the time that the last one took, a renewal is retried on the next
- * endpoint or on a new connection.
+ * endpoint or on a new connection. The other calls move with it, unless the member has just served one with its
+ * leader's help, or the client itself has paused.
+ *
+ * <p>Renewals have their own timer, and their own connection if the channel offers one. Until that is open, they share
+ * that of the other calls, so a lease survives while no further connection is possible. Their own may lead to another
+ * member, as behind a load balancer, so a response there makes the client probe a shared connection that is silent.
  */
 @SuppressWarnings("UndefinedEquals") // the sets hold futures by their identity
 final class Renewals extends Exchange {
     private static final long PATIENCE_NANOS = 500_000_000;
     private static final long UNUSED_NANOS = 30_000_000_000L;
+    private static final long PAUSE_NANOS = 100_000_000;
     private static final int TTLS_MAX = 10_000;
 
     private final Map<Long, Set<CompletableFuture<LeaseKeepAliveResponse>>> sent = new LinkedHashMap<>();
@@ -39,9 +47,18 @@ final class Renewals extends Exchange {
     private final Map<Long, Long> sentNanos = new HashMap<>(); // by lease, like the next one
     private final Map<Long, Long> ttlNanos = new HashMap<>();
     private long lastTookNanos;
+    private @Nullable Endpoint endpoint; // of the last call
+    private boolean apart; // that call has the connection for renewals
+    private @Nullable Endpoint next; // of the next attempt, in place of that of the other calls
+    private boolean away; // from the member of the other calls
+    private int detours;
 
     Renewals(Calls calls) {
-        super(calls, LeaseMethods.KEEP_ALIVE, calls.session().settings.retries());
+        super(
+                calls,
+                LeaseMethods.KEEP_ALIVE,
+                calls.session().settings.retries(),
+                calls.session().settings.scheduler().renewals());
     }
 
     /** Renews a lease. May be called from any thread. */
@@ -49,7 +66,7 @@ final class Renewals extends Exchange {
         CompletableFuture<LeaseKeepAliveResponse> result = new CompletableFuture<>();
         execute(() -> {
             waiting.computeIfAbsent(id, key -> new HashSet<>()).add(result);
-            if (isReady()) {
+            if (isReady() && !maybeLeaveSharedConnection()) {
                 sendIfDue(id);
             } else {
                 begin();
@@ -92,6 +109,53 @@ final class Renewals extends Exchange {
         }
     }
 
+    /** Does not wait for the shared connection, whose thread may be busy. */
+    @Override
+    CompletableFuture<Endpoint> choose() {
+        Endpoint preset = next;
+        next = null;
+        if (preset != null) {
+            return CompletableFuture.completedFuture(preset);
+        }
+        away = false;
+        CompletableFuture<Endpoint> chosen = super.choose().copy();
+        Endpoint current = calls.session().endpoints.current();
+        if (!chosen.isDone() && hasOwnChannel(current)) {
+            var _ = current.channel.renewals().connect().thenRun(() -> chosen.complete(current));
+        }
+        return chosen;
+    }
+
+    private static boolean hasOwnChannel(Endpoint at) {
+        return !at.channel.renewals().equals(at.channel);
+    }
+
+    @Override
+    Channel channelOf(Endpoint chosen) {
+        Channel own = chosen.channel.renewals();
+        endpoint = chosen;
+        apart = hasOwnChannel(chosen) && own.isConnected();
+        if (hasOwnChannel(chosen) && !apart) {
+            var _ = own.connect()
+                    .thenRun(() -> execute(() -> {
+                        if (isReady() && !sent.isEmpty()) {
+                            maybeLeaveSharedConnection();
+                        }
+                    }));
+        }
+        return apart ? own : chosen.channel;
+    }
+
+    private boolean maybeLeaveSharedConnection() {
+        Endpoint at = Objects.requireNonNull(endpoint);
+        boolean leaves = !apart && hasOwnChannel(at) && at.channel.renewals().isConnected();
+        if (leaves) {
+            next = at;
+            restart(false);
+        }
+        return leaves;
+    }
+
     /** Short enough to save a lease of a few seconds. It grows if all members are slow. */
     @Override
     long patienceNanos() {
@@ -111,12 +175,21 @@ final class Renewals extends Exchange {
 
     @Override
     void onSilence() {
+        Endpoint silent = Objects.requireNonNull(endpoint);
+        boolean serves = scheduler.nanos() - silent.servedNanos < PATIENCE_NANOS / 2;
+        if (apart || (sent.isEmpty() && hasOwnChannel(silent))) {
+            silent.channel.renewals().disconnect();
+        }
         if (sent.isEmpty()) {
             stop();
-        } else if (canMove()) {
-            move();
-        } else {
+        } else if (!canMove()) {
             awaitResponse(patienceNanos());
+        } else if (serves || (!hasMoved() && timerDelayNanos() > PAUSE_NANOS)) {
+            next = calls.session().endpoints.other(silent, detours++);
+            away = !next.equals(silent);
+            restart(true);
+        } else {
+            move();
         }
     }
 
@@ -148,6 +221,10 @@ final class Renewals extends Exchange {
         pull();
         if (isRetired() && canMove()) {
             move();
+        } else if (away && sent.isEmpty()) {
+            stop(); // the next renewal tries the member of the other calls again
+        } else if (apart && canMove()) {
+            probeIfSilent();
         }
         if (callers != null) {
             callers.forEach(caller -> caller.complete(response));

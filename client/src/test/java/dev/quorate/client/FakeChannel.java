@@ -34,6 +34,7 @@ final class FakeChannel implements Channel {
     int millisOneWay = 1;
     int connects;
     boolean closed;
+    Channel renewals = this;
 
     private final FakeCluster cluster;
     private final VirtualTime time;
@@ -138,8 +139,16 @@ final class FakeChannel implements Channel {
     }
 
     @Override
+    public Channel renewals() {
+        return renewals;
+    }
+
+    @Override
     public void disconnect() {
         connected = false;
+        if (!renewals.equals(this)) {
+            renewals.disconnect();
+        }
     }
 
     @Override

@@ -44,6 +44,11 @@ record NamespacedWatchStream(WatchStream all, Namespace namespace) implements Wa
     }
 
     @Override
+    public boolean isResuming() {
+        return all.isResuming();
+    }
+
+    @Override
     public void close() {
         all.close();
     }

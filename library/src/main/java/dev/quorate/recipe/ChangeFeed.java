@@ -32,6 +32,7 @@ public final class ChangeFeed implements AutoCloseable {
     private static final long IDLE_PROGRESS_NANOS = 5_000_000_000L;
 
     private final Services services;
+    private final Turns turns;
     private final Scheduler scheduler;
     private final KeyRange range;
     private final Listener listener;
@@ -55,7 +56,7 @@ public final class ChangeFeed implements AutoCloseable {
     private int failures;
     private int progressRequests;
     private Future<?> timer = CompletableFuture.completedFuture(null); // of the next creation or progress request
-    private Future<?> retry = CompletableFuture.completedFuture(null); // timer of the next attempt of a check
+    private Future<?> retry = CompletableFuture.completedFuture(null); // a check, or the timer of its next attempt
 
     /** Receiver of changes. It is called on threads of the services and must not block. */
     @FunctionalInterface
@@ -87,6 +88,7 @@ public final class ChangeFeed implements AutoCloseable {
         this.services = services;
         this.log = log;
         this.copy = copy;
+        this.turns = turns;
         this.scheduler = turns.scheduler;
         this.range = range;
         this.listener = listener;
@@ -200,13 +202,14 @@ public final class ChangeFeed implements AutoCloseable {
             return;
         }
         long check = ++checks;
-        steps.when(
-                copy == null ? Objects.requireNonNull(mark).check(services.kv(), range) : copy.check(),
-                (same, failure) -> {
-                    if (!ended.isDone() && check == checks) {
-                        onChecked(failure, attempts);
-                    }
-                });
+        CompletableFuture<Void> result =
+                copy == null ? Objects.requireNonNull(mark).check(services.kv(), turns, range, null) : copy.check();
+        retry = result;
+        steps.when(result, (same, failure) -> {
+            if (!ended.isDone() && check == checks) {
+                onChecked(failure, attempts);
+            }
+        });
     }
 
     private void onChecked(@Nullable Throwable failure, int attempts) {
@@ -282,7 +285,9 @@ public final class ChangeFeed implements AutoCloseable {
             return;
         }
         boolean idle = nextRevision > wantedRevision;
-        if (!isPaused()) {
+        if (remote && stream.isResuming()) {
+            silent = false; // a check follows the resumption
+        } else if (!isPaused()) {
             stream.requestProgress();
             if (idle && silent && remote) {
                 check(0);

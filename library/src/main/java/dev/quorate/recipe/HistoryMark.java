@@ -55,8 +55,25 @@ record HistoryMark(long clusterId, long revision, @Nullable Event last) {
         }
     }
 
-    /** Fails with {@link HistoryReplaced} if the store lacks the revision or the last change, or as a read does. */
-    CompletableFuture<Void> check(Kv kv, KeyRange range) {
+    /**
+     * Fails with {@link HistoryReplaced} if the store lacks the revision or the last change, or as a read does. Each
+     * read takes a turn. Canceling the result cancels the reads.
+     *
+     * @param keys a copy of the range, which is compared too
+     */
+    CompletableFuture<Void> check(Kv kv, Turns turns, KeyRange range, @Nullable KeyTree keys) {
+        Attempts sent = new Attempts(turns.scheduler, false, new WorkLog(turns.scheduler, null));
+        Reader reader = request -> sent.track(turns.read(() -> kv.range(request)));
+        CompletableFuture<Void> result = keys == null ? check(reader, range) : check(reader, range, keys);
+        var _ = result.whenComplete((_, _) -> sent.cancel());
+        return result;
+    }
+
+    private interface Reader {
+        CompletableFuture<RangeResponse> range(RangeRequest request);
+    }
+
+    private CompletableFuture<Void> check(Reader kv, KeyRange range) {
         if (last == null) {
             return expect(
                     kv, RangeRequest.builder(KeyRange.single(range.key())).countOnly(true), revision, any -> true);
@@ -76,7 +93,7 @@ record HistoryMark(long clusterId, long revision, @Nullable Event last) {
     }
 
     /** Also compares a copy of the range: the number of keys, and the names and revisions of the first ones. */
-    CompletableFuture<Void> check(Kv kv, KeyRange range, KeyTree keys) {
+    private CompletableFuture<Void> check(Reader kv, KeyRange range, KeyTree keys) {
         Predicate<RangeResponse> same = found -> found.count() == keys.size()
                 && IntStream.range(0, found.kvs().size())
                         .allMatch(i -> isSame(found.kvs().get(i), keys.at(i)));
@@ -86,7 +103,8 @@ record HistoryMark(long clusterId, long revision, @Nullable Event last) {
     }
 
     /** A compacted revision proves nothing. */
-    private CompletableFuture<Void> expect(Kv kv, RangeRequest.Builder read, long at, Predicate<RangeResponse> known) {
+    private CompletableFuture<Void> expect(
+            Reader kv, RangeRequest.Builder read, long at, Predicate<RangeResponse> known) {
         return kv.range(read.revision(at).build())
                 .thenAccept(found -> {
                     requireCluster(found.header());

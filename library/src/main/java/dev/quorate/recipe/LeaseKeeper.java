@@ -52,7 +52,7 @@ public final class LeaseKeeper implements AutoCloseable {
         this.log = log;
         this.leases = leases;
         this.id = id;
-        this.scheduler = scheduler;
+        this.scheduler = scheduler.renewals();
         this.onRenewal = onRenewal;
     }
 

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,7 @@ public final class LocalView implements AutoCloseable {
     private @Nullable ChangeFeed feed;
     private Future<?> pending = CompletableFuture.completedFuture(null); // a page, or the timer of its repetition
     private Future<?> probe = CompletableFuture.completedFuture(null); // of an embedded member's majority
+    private Future<?> feedCheck = CompletableFuture.completedFuture(null);
     private CompletionStage<?> delivery = CompletableFuture.completedFuture(null); // the latest of the watch
     private HistoryMark mark = new HistoryMark(0, 0, null); // of the state
     private long lists; // that are complete; a check of an earlier one's state is outdated
@@ -176,7 +178,9 @@ public final class LocalView implements AutoCloseable {
     /** The caller may have its revision from a new history before the watch has noticed that. */
     private void confirm(long revision, CompletableFuture<Void> waiter) {
         long list = lists;
-        var _ = check().whenComplete((same, failure) -> steps.execute(() -> {
+        CompletableFuture<Void> check = check();
+        var _ = waiter.whenComplete((_, _) -> check.cancel(false));
+        var _ = check.whenComplete((same, failure) -> steps.execute(() -> {
             Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
             if (list != lists || ended.isDone()) {
                 enqueue(revision, waiter);
@@ -195,7 +199,7 @@ public final class LocalView implements AutoCloseable {
     }
 
     private CompletableFuture<Void> check() {
-        return mark.check(services.kv(), range, state.keys);
+        return mark.check(services.kv(), turns, range, state.keys);
     }
 
     /** Ends the watch, so that a list follows. */
@@ -222,19 +226,22 @@ public final class LocalView implements AutoCloseable {
         if (ended.isDone()) {
             return;
         }
-        long beganNanos = scheduler.nanos();
-        CompletableFuture<RangeResponse> call = services.kv()
-                .range(RangeRequest.builder(new KeyRange(listing.nextKey, range.end()))
-                        .revision(listing.revision)
-                        .limit(Math.min(listing.limit, pageSize))
-                        .build());
+        RangeRequest request = RangeRequest.builder(new KeyRange(listing.nextKey, range.end()))
+                .revision(listing.revision)
+                .limit(Math.min(listing.limit, pageSize))
+                .build();
+        AtomicLong sentNanos = new AtomicLong();
+        CompletableFuture<RangeResponse> call = turns.read(() -> {
+            sentNanos.set(scheduler.nanos());
+            return services.kv().range(request);
+        });
         pending = call;
         scheduler.afterFullHeap(() -> call.completeExceptionally(FullHeap.failure()), call);
         steps.when(call, (page, failure) -> {
             if (ended.isDone()) {
                 return;
             } else if (failure == null) {
-                listing.add(page, scheduler.nanos() - beganNanos);
+                listing.add(page, scheduler.nanos() - sentNanos.get());
                 onPage(listing, page);
             } else {
                 onFailure(listing, EtcdException.causeOf(failure));
@@ -346,6 +353,7 @@ public final class LocalView implements AutoCloseable {
         if (feed != null) {
             feed.close();
         }
+        feedCheck.cancel(false);
         if (cause == null) {
             ended.complete(null);
         } else {
@@ -364,7 +372,13 @@ public final class LocalView implements AutoCloseable {
     private final class FeedCopy implements ChangeFeed.Copy {
         @Override
         public CompletableFuture<Void> check() {
-            return CompletableFuture.supplyAsync(LocalView.this::check, steps).thenCompose(result -> result);
+            return CompletableFuture.supplyAsync(this::startCheck, steps).thenCompose(result -> result);
+        }
+
+        private CompletableFuture<Void> startCheck() {
+            CompletableFuture<Void> result = LocalView.this.check();
+            feedCheck = result;
+            return result;
         }
 
         @Override
@@ -373,10 +387,10 @@ public final class LocalView implements AutoCloseable {
                 if (remote) { // a member without a leader ends the stream of a client
                     lastContact = scheduler.now();
                 } else if (probe.isDone() && !ended.isDone()) {
-                    CompletableFuture<?> read = services.kv()
+                    CompletableFuture<?> read = turns.read(() -> services.kv()
                             .range(RangeRequest.builder(KeyRange.single(range.key()))
                                     .countOnly(true)
-                                    .build());
+                                    .build()));
                     probe = read;
                     var _ = read.thenRun(() -> lastContact = scheduler.now());
                 }

@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
 public interface Scheduler {
     /** Returns a scheduler of the system's time. Its daemon thread exists only while there are tasks. */
     static Scheduler create() {
-        return new SystemScheduler();
+        return new SystemScheduler(new SystemScheduler(null));
     }
 
     /** Returns a time that never goes back, in nanoseconds since an arbitrary origin. */

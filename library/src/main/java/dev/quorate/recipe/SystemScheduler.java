@@ -25,6 +25,7 @@ final class SystemScheduler implements Scheduler {
     private static final long CHECK_NANOS = 1_000_000_000;
     private static final long JOIN_MILLIS = 250;
 
+    private final @Nullable Scheduler renewals;
     private final Map<Long, Runnable> recoveries = new ConcurrentSkipListMap<>();
     private final AtomicLong recoveryNumbers = new AtomicLong();
     private final NavigableSet<Task> tasks = new TreeSet<>(); // guarded by this, like the next seven fields
@@ -37,6 +38,15 @@ final class SystemScheduler implements Scheduler {
     private boolean watchesHeap;
     private long checkNanos = nanos(); // confined to the thread, like the next field
     private long recoveredErrors = FullHeap.errors();
+
+    SystemScheduler(@Nullable Scheduler renewals) {
+        this.renewals = renewals;
+    }
+
+    @Override
+    public Scheduler renewals() {
+        return renewals == null ? this : renewals;
+    }
 
     @Override
     public long nanos() {
@@ -148,6 +158,9 @@ final class SystemScheduler implements Scheduler {
 
     @Override
     public void release() {
+        if (renewals != null) {
+            renewals.release();
+        }
         Thread last;
         synchronized (this) {
             released = true;

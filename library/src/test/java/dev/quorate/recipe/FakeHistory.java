@@ -46,6 +46,7 @@ final class FakeHistory implements Scheduler, Watches {
     long compactRevision;
     long clusterId = 1;
     boolean remote;
+    boolean resuming;
     private final Queue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos));
     private long nanos;
 
@@ -208,6 +209,11 @@ final class FakeHistory implements Scheduler, Watches {
             return remote;
         }
 
+        @Override
+        public boolean isResuming() {
+            return resuming;
+        }
+
         /** Answers the creation, and sends the events of some revisions in one response. */
         void serve(long revisionsMax) {
             if (!created && !refusals.isEmpty()) {
@@ -252,7 +258,7 @@ final class FakeHistory implements Scheduler, Watches {
         @Override
         public void requestProgress() {
             progressRequests++;
-            if (created && next == revision + 1) {
+            if (created && !resuming && next == revision + 1) {
                 send(0, "", List.of());
             }
         }

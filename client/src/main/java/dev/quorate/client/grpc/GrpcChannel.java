@@ -47,6 +47,7 @@ public final class GrpcChannel implements Channel {
     private final Transport transport;
     private final Scheduler scheduler;
     private final StreamLimit limit;
+    private final @Nullable Channel renewals;
     private final List<Connection> further = new ArrayList<>(); // guarded by this
     private final List<Connection> connections = new ArrayList<>(); // with those that drain; guarded by this
     private volatile @Nullable Connection current; // changed under the lock
@@ -70,10 +71,16 @@ public final class GrpcChannel implements Channel {
 
     /** Creates a channel on a transport of the caller. */
     public GrpcChannel(String endpoint, GrpcSettings settings, Transport transport) {
-        this(endpoint, settings, transport, SHARED_TIMER);
+        this(endpoint, settings, transport, SHARED_TIMER, null);
     }
 
-    GrpcChannel(String endpoint, GrpcSettings settings, Transport transport, Scheduler scheduler) {
+    GrpcChannel(
+            String endpoint,
+            GrpcSettings settings,
+            Transport transport,
+            Scheduler scheduler,
+            @Nullable Channel renewals) {
+        this.renewals = renewals;
         this.scheduler = scheduler;
         this.limit = new StreamLimit(scheduler);
         this.target = targetOf(endpoint);
@@ -218,7 +225,15 @@ public final class GrpcChannel implements Channel {
     }
 
     @Override
+    public Channel renewals() {
+        return renewals == null ? this : renewals;
+    }
+
+    @Override
     public void disconnect() {
+        if (renewals != null) {
+            renewals.disconnect();
+        }
         List<Connection> open;
         synchronized (this) {
             current = null;
@@ -231,6 +246,9 @@ public final class GrpcChannel implements Channel {
 
     @Override
     public void close() {
+        if (renewals != null) {
+            renewals.close();
+        }
         List<Connection> open;
         synchronized (this) {
             closed = true;

@@ -36,6 +36,9 @@ public final class GrpcThreads implements AutoCloseable {
     /** Not a group, whose end would start a global thread of Netty. */
     private final EventLoop loop = new LastingEventLoop(this::newThread, NioIoHandler.newFactory());
 
+    /** Its thread starts with the first renewal of a lease. */
+    private final EventLoop renewalLoop = new LastingEventLoop(this::newThread, NioIoHandler.newFactory());
+
     public GrpcThreads() {}
 
     private Thread newThread(Runnable work) {
@@ -47,12 +50,17 @@ public final class GrpcThreads implements AutoCloseable {
 
     /** Like {@link GrpcChannel#GrpcChannel(String, Supplier)}, on these threads. */
     public GrpcChannel channel(String endpoint, Supplier<GrpcSettings> settings, Scheduler scheduler) {
-        GrpcChannel.Transport transport = (target, tls) -> NettyChannelBuilder.forTarget(
+        GrpcSettings first = settings.get();
+        GrpcChannel renewals = new GrpcChannel(endpoint, first, transport(renewalLoop, settings), scheduler, null);
+        return new GrpcChannel(endpoint, first, transport(loop, settings), scheduler, renewals);
+    }
+
+    private GrpcChannel.Transport transport(EventLoop on, Supplier<GrpcSettings> settings) {
+        return (target, tls) -> NettyChannelBuilder.forTarget(
                         target, tls ? JdkTls.credentials(settings.get()) : InsecureChannelCredentials.create())
-                .eventLoopGroup(loop)
+                .eventLoopGroup(on)
                 .channelType(NioSocketChannel.class)
                 .offloadExecutor(lookups);
-        return new GrpcChannel(endpoint, settings.get(), transport, scheduler);
     }
 
     /** Ends the threads and waits for them. Close the channels first. */
@@ -64,6 +72,7 @@ public final class GrpcThreads implements AutoCloseable {
                 var _ = lookups.awaitTermination(JOIN_MILLIS, TimeUnit.MILLISECONDS);
             } finally {
                 var _ = loop.shutdownGracefully(0, JOIN_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = renewalLoop.shutdownGracefully(0, JOIN_MILLIS, TimeUnit.MILLISECONDS);
             }
             for (Thread thread : threads) {
                 thread.join(JOIN_MILLIS);

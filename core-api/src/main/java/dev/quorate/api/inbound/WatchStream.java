@@ -92,6 +92,14 @@ public interface WatchStream extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Returns whether the stream waits to resume on a new connection, so that its silence says nothing of the store.
+     */
+    @API(status = API.Status.INTERNAL)
+    default boolean isResuming() {
+        return false;
+    }
+
     /** Cancels all watchers and discards pending responses. */
     @Override
     void close();
