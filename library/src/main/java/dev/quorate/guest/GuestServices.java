@@ -15,16 +15,20 @@ import dev.quorate.api.inbound.SnapshotStream;
 import dev.quorate.api.inbound.Watches;
 import dev.quorate.api.model.CampaignResponse;
 import dev.quorate.api.model.LockResponse;
+import dev.quorate.api.model.RangeResponse;
 import dev.quorate.recipe.FullHeap;
 import dev.quorate.recipe.WorkLog;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Proxy;
+import java.lang.reflect.Type;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -43,9 +47,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The services are dynamic proxies, so these rules also hold for the future of a method that is added to a port.
- * Callbacks are recognized by the name of their method, and streams and locks by their name or type, so each new one
- * needs a case in this class. {@link Health#whenNewProcessIsNeeded} has none, and its listener bypasses the executor.
- * Thread-safe.
+ * Callbacks, streams and locks are recognized by the type of their port or result, so each new one needs a case in this
+ * class. Thread-safe.
  */
 @API(status = API.Status.INTERNAL)
 public final class GuestServices {
@@ -53,7 +56,7 @@ public final class GuestServices {
     private final CallbackThreads ownThreads = new CallbackThreads();
     private final Executor executor;
     private final Services services;
-    private final boolean replaceable;
+    private final @Nullable CompletionStage<String> newProcess; // null unless the member is replaceable
 
     /**
      * Wraps services.
@@ -69,7 +72,7 @@ public final class GuestServices {
     /** Wraps services whose owner receives each {@link Error} in a subscription, on a thread of the executor. */
     public GuestServices(Services direct, @Nullable Executor chosen, Consumer<Error> onError) {
         calls = new OpenCalls(ConcurrentHashMap.newKeySet());
-        replaceable = false;
+        newProcess = null;
         Executor preferred = chosen == null ? ownThreads : new ChosenExecutor(chosen, ownThreads);
         executor = task -> {
             Runnable guarded = () -> {
@@ -88,9 +91,9 @@ public final class GuestServices {
     }
 
     /** Wraps a member for {@link ReplaceableServices}. Callbacks run on the threads of the member. */
-    GuestServices(Services direct) {
+    GuestServices(Services direct, CompletionStage<String> newProcess) {
         calls = new OpenCalls(Collections.synchronizedSet(new LinkedHashSet<>())); // a simulation needs a fixed order
-        replaceable = true;
+        this.newProcess = newProcess;
         executor = Runnable::run;
         services = (Services) wrap(Services.class, direct);
     }
@@ -127,6 +130,15 @@ public final class GuestServices {
     }
 
     private Object wrap(Class<?> port, Object target) {
+        if (port == Watches.class) {
+            return (Watches) onAvailable -> track(new GuestWatchStream((Watches) target, onAvailable, executor, calls));
+        } else if (port == Health.class) {
+            return new GuestHealth((Health) proxy(port, target), executor, calls, newProcess);
+        }
+        return proxy(port, target);
+    }
+
+    private Object proxy(Class<?> port, Object target) {
         Class<?>[] ports = port == Services.class && target instanceof Delegate.Source
                 ? new Class<?>[] {port, Delegate.Source.class}
                 : new Class<?>[] {port};
@@ -146,22 +158,16 @@ public final class GuestServices {
             Class<?> type = method.getReturnType();
             if (type == CompletableFuture.class) {
                 return callAsync(method, arguments);
+            } else if (method.getDeclaringClass() == Object.class) {
+                return callOfObject(proxy, method, arguments, target);
+            } else if (type == Elections.Observation.class) {
+                return new GuestObservation((Elections.Observer) arguments[1], executor, calls)
+                        .start((Elections) target, (Bytes) arguments[0]);
+            } else if (type == RangeResponse.class && calls.isStopped()) { // the next page of a stream
+                throw calls.failure();
             }
-            return switch (method.getName()) {
-                case "equals" -> arguments[0] instanceof Proxy other && equals(Proxy.getInvocationHandler(other));
-                case "open" -> track(new GuestWatchStream((Watches) target, (Runnable) arguments[0], executor, calls));
-                case "observe" ->
-                    new GuestObservation((Elections.Observer) arguments[1], executor, calls)
-                            .start((Elections) target, (Bytes) arguments[0]);
-                case "whenLeaderLost" -> whenLeaderLost((Health) target, (Runnable) arguments[0]);
-                case "whenServingChanges" -> whenServingChanges((Health) target, arguments[0]);
-                case "hasLeader" -> !calls.isStopped() && ((Health) target).hasLeader();
-                case "next" -> calls.isStopped() ? throwStopped() : call(method, arguments);
-                default -> {
-                    Object result = call(method, arguments);
-                    yield result != null && isPort(type) ? wrap(type, result) : result;
-                }
-            };
+            Object result = call(method, arguments);
+            return result != null && isPort(type) ? wrap(type, result) : result;
         }
 
         private @Nullable Object call(Method method, Object[] arguments) throws Throwable {
@@ -194,7 +200,7 @@ public final class GuestServices {
 
     /** A member that fails rejects calls before its owner has decided whether another member follows it. */
     private Throwable beforeStop(Throwable failure) {
-        return replaceable
+        return newProcess != null
                         && EtcdException.causeOf(failure) instanceof EtcdException known
                         && known.is(EtcdError.STOPPED)
                 ? new EtcdException(StatusCode.UNAVAILABLE, "the embedded member is stopping")
@@ -205,36 +211,16 @@ public final class GuestServices {
         return type.isInterface() && type.getPackageName().equals(Services.class.getPackageName());
     }
 
-    private Object throwStopped() {
-        throw calls.failure();
+    /** Answers a method of {@link Object} for a proxy, which equals only itself. */
+    @SuppressWarnings("ReferenceEquality")
+    static Object callOfObject(Object proxy, Method method, Object @Nullable [] arguments, Object subject)
+            throws ReflectiveOperationException {
+        return arguments == null ? method.invoke(subject) : proxy == arguments[0];
     }
 
-    private OpenCalls.Call track(OpenCalls.Call call) {
+    private <T extends OpenCalls.Call> T track(T call) {
         calls.add(call);
         return call;
-    }
-
-    private Runnable whenLeaderLost(Health health, Runnable then) {
-        CompletableFuture<Void> removed = new CompletableFuture<>();
-        SerialCallbacks callbacks = new SerialCallbacks(executor, failure -> removed.complete(null));
-        removed.thenRun(health.whenLeaderLost(() -> {
-            if (callbacks.waiting() == 0) {
-                callbacks.execute(() -> {
-                    if (!removed.isDone()) {
-                        then.run();
-                    }
-                });
-            }
-        }));
-        return () -> removed.complete(null);
-    }
-
-    @SuppressWarnings("unchecked") // the type of the parameter of Health.whenServingChanges
-    private @Nullable Object whenServingChanges(Health health, Object argument) {
-        Consumer<Boolean> listener = (Consumer<Boolean>) argument;
-        SerialCallbacks callbacks = new SerialCallbacks(executor, failure -> {});
-        callbacks.begin(() -> health.whenServingChanges(now -> callbacks.execute(() -> listener.accept(now))));
-        return null;
     }
 
     /** One call that returns a future. */
@@ -292,7 +278,8 @@ public final class GuestServices {
 
         @Override
         public boolean isDrained() {
-            return !method.getName().equals("lock") && !method.getName().equals("campaign");
+            Type response = ((ParameterizedType) method.getGenericReturnType()).getActualTypeArguments()[0];
+            return !response.equals(LockResponse.class) && !response.equals(CampaignResponse.class);
         }
 
         private void giveUp(@Nullable Object value) {

@@ -5,6 +5,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Health;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.model.WatchResponse;
 import dev.quorate.recipe.FullHeap;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,7 @@ public final class ReplaceableServices {
 
     /** Sends later calls to a member. The former one must have been detached. */
     public void attach(Services member) {
-        current = new Target(new GuestServices(member));
+        current = new Target(new GuestServices(member, newProcess));
     }
 
     /** Refuses new calls, but lets the member answer those in flight; see {@link GuestServices#drain}. */
@@ -86,8 +86,8 @@ public final class ReplaceableServices {
         newProcess.complete(reason);
     }
 
-    private static Target refusing(EtcdException cause) {
-        GuestServices stopped = new GuestServices((Services) absent(Services.class, cause));
+    private Target refusing(EtcdException cause) {
+        GuestServices stopped = new GuestServices((Services) absent(Services.class, cause), newProcess);
         stopped.stop(cause);
         return new Target(stopped);
     }
@@ -97,7 +97,7 @@ public final class ReplaceableServices {
         return proxy(port, (self, method, arguments) -> {
             if (GuestServices.isPort(method.getReturnType())) {
                 return absent(method.getReturnType(), cause);
-            } else if (method.getReturnType() == void.class || method.getName().equals("poll")) {
+            } else if (method.getReturnType() == void.class || method.getReturnType() == WatchResponse.class) {
                 return null;
             }
             throw cause;
@@ -105,26 +105,21 @@ public final class ReplaceableServices {
     }
 
     /** Returns a port that looks up its target for each call, so that callers may keep it. */
-    @SuppressWarnings({"ReferenceEquality", "unchecked"}) // implements equals; the type of the listener
     private Object forward(Class<?> port, Supplier<Object> target) {
         Map<Method, Object> ports = new ConcurrentHashMap<>();
-        return proxy(port, (self, method, arguments) -> switch (method.getName()) {
-            case "equals" -> self == arguments[0];
-            case "hashCode" -> System.identityHashCode(self);
-            case "toString" -> port.getSimpleName();
-            case "whenNewProcessIsNeeded" -> newProcess.thenAccept((Consumer<String>) arguments[0]);
-            default -> {
-                Class<?> type = method.getReturnType();
-                Object known = port == Services.class ? ports.get(method) : null;
-                if (known != null) {
-                    yield known;
-                } else if (port != Services.class || !GuestServices.isPort(type)) {
-                    yield invoke(method, target.get(), arguments);
-                }
-                yield self == services && arguments == null
-                        ? ports.computeIfAbsent(method, getter -> forward(type, () -> current.port(getter)))
-                        : forward(type, () -> invoke(method, target.get(), arguments));
+        return proxy(port, (self, method, arguments) -> {
+            Class<?> type = method.getReturnType();
+            Object known = port == Services.class ? ports.get(method) : null;
+            if (known != null) {
+                return known;
+            } else if (method.getDeclaringClass() == Object.class) {
+                return GuestServices.callOfObject(self, method, arguments, port);
+            } else if (port != Services.class || !GuestServices.isPort(type)) {
+                return invoke(method, target.get(), arguments);
             }
+            return services.equals(self) && arguments == null
+                    ? ports.computeIfAbsent(method, getter -> forward(type, () -> current.port(getter)))
+                    : forward(type, () -> invoke(method, target.get(), arguments));
         });
     }
 
