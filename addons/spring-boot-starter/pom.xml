@@ -88,7 +88,6 @@
             <dependency>dev.quorate:quorate-raft-spi</dependency>
             <dependency>com.zaxxer:HikariCP</dependency>
             <dependency>org.apache.tomcat:tomcat-jdbc</dependency>
-            <dependency>org.apache.commons:commons-dbcp2</dependency>
             <dependency>org.flywaydb</dependency>
             <dependency>org.yaml:snakeyaml</dependency>
             <dependency>ch.qos.logback:logback-classic</dependency>
