@@ -23,6 +23,9 @@ import org.apiguardian.api.API;
  * or its lease revoked, after its {@linkplain #expireAfter maximum hold time}, or when its client is closed. A lost
  * connection alone is no loss. A loss is final.
  *
+ * <p>A lock, a permit or a leadership is also lost when a put takes its key from its lease. The key then excludes other
+ * holders until the hold is closed or the TTL has passed, and the client deletes it.
+ *
  * <p>A pause can come between any check and the action that follows it. So protect writes to this store with
  * {@link #guard}, and writes to other systems with {@link #token}.
  */
@@ -89,8 +92,7 @@ public interface Hold extends AutoCloseable {
      * background. Further calls do nothing.
      *
      * <p>A loss just before this call can go unreported if the connection breaks during the release, or if the member
-     * lags or does not answer within 200 ms. So can an overwrite of the key at that moment, which leaves the key until
-     * it is deleted.
+     * lags or does not answer within 200 ms.
      *
      * @throws HoldLostException if the hold had been lost
      */

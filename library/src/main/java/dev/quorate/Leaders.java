@@ -8,6 +8,7 @@ import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.SortOrder;
+import dev.quorate.recipe.KeyTree;
 import dev.quorate.recipe.LocalView;
 import dev.quorate.recipe.PageSizes;
 import dev.quorate.recipe.Participants;
@@ -15,22 +16,38 @@ import dev.quorate.recipe.WorkLog;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /** The leader of an election, read once or followed with a view of the candidates. Thread-safe. */
 final class Leaders {
+    /** Time between two requests for the lease of a leader whose key is overwritten. Its end makes no event. */
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Context context;
     private final Participants candidates;
     private final ListenerSubscription subscription;
-    private @Nullable Event reported; // guarded by this, like the next field
-    private CompletionStage<?> delivery = CompletableFuture.completedFuture(null);
+    private final WorkLog log;
+    private final CompletableFuture<Void> firstReport = new CompletableFuture<>();
+    private CompletionStage<?> delivery = CompletableFuture.completedFuture(null); // guarded by this
 
-    private Leaders(Participants candidates, ListenerSubscription subscription) {
+    // Only the stages of the delivery use the fields below, one after the other.
+    private @Nullable Event reported;
+    private Set<Bytes> passed = Set.of(); // overwritten keys whose lease has ended
+    private Future<?> check = CompletableFuture.completedFuture(null);
+
+    private Leaders(Context context, Participants candidates, ListenerSubscription subscription, WorkLog log) {
+        this.context = context;
         this.candidates = candidates;
         this.subscription = subscription;
+        this.log = log;
     }
 
     static Optional<Entry> read(Context context, Bytes name) {
@@ -38,7 +55,7 @@ final class Leaders {
         RangeRequest first = candidates.request(SortOrder.ASCEND, 0, 1);
         context.requireOpen();
         return Entry.first(new Call(context)
-                .read(() -> candidates.read(context.kv(), first))
+                .read(() -> candidates.read(context.services(), first))
                 .kvs());
     }
 
@@ -49,7 +66,7 @@ final class Leaders {
         Consumer<List<Change>> leader = changes -> listener.accept(
                 Optional.of(changes.get(0)).filter(change -> !change.deleted()).map(Change::entry));
         ListenerSubscription subscription = new ListenerSubscription(context, leader, log, Mode.FOLLOW);
-        Leaders leaders = new Leaders(candidates, subscription);
+        Leaders leaders = new Leaders(context, candidates, subscription, log);
         CompletableFuture<LocalView> started = new CompletableFuture<>();
         LocalView queue = LocalView.start(
                 context.services(),
@@ -61,22 +78,58 @@ final class Leaders {
         subscription.attach(queue.started(), queue::ended, queue::close);
         subscription.awaitStart(queue.started(), queue::listedKeys);
         started.complete(queue);
+        subscription.awaitStart(leaders.firstReport, () -> 0);
         subscription.callFirst();
         return subscription;
     }
 
-    /** Delivers a new leader as a put, and the lack of one as a deletion. */
     private synchronized CompletionStage<?> report(LocalView queue) {
-        Event now = StreamSupport.stream(queue.state().keys().spliterator(), false)
-                .filter(candidates::includes)
-                .min(Comparator.comparingLong(KeyValue::createRevision))
-                .map(key -> new Event(EventType.PUT, key, null))
-                .orElseGet(() ->
-                        new Event(EventType.DELETE, new KeyValue(candidates.name(), 0, 0, 0, Bytes.EMPTY, 0), null));
-        if (!now.equals(reported)) {
-            reported = now;
-            delivery = delivery.thenCompose(earlier -> subscription.deliver(List.of(now)));
-        }
+        KeyTree keys = queue.state().keys();
+        delivery = delivery.thenCompose(_ -> choose(queue, keys));
         return delivery;
+    }
+
+    private CompletionStage<?> choose(LocalView queue, KeyTree keys) {
+        check.cancel(false);
+        List<KeyValue> byAge = StreamSupport.stream(keys.spliterator(), false)
+                .filter(candidates::mayInclude)
+                .sorted(Comparator.comparingLong(KeyValue::createRevision))
+                .toList();
+        List<KeyValue> open = byAge.stream()
+                .filter(key -> !passed.contains(key.key()) || candidates.hasItsLease(key))
+                .toList();
+        return candidates
+                .select(context.services().leases(), open, 1)
+                .<CompletionStage<?>>handle((leader, failure) -> {
+                    boolean certain = failure == null && leader.stream().allMatch(candidates::hasItsLease);
+                    if (!certain && !queue.ended().toCompletableFuture().isDone()) {
+                        check = context.scheduler().schedule(() -> report(queue), CHECK_NANOS);
+                    }
+                    if (failure != null) {
+                        log.failed(failure);
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    log.succeeded();
+                    passed = byAge.stream()
+                            .takeWhile(key -> !leader.contains(key))
+                            .map(KeyValue::key)
+                            .collect(Collectors.toSet());
+                    return deliver(leader);
+                })
+                .thenCompose(delivered -> delivered);
+    }
+
+    /** Delivers a new leader as a put, and the lack of one as a deletion. */
+    private CompletionStage<?> deliver(List<KeyValue> leader) {
+        Event now = leader.isEmpty()
+                ? new Event(EventType.DELETE, new KeyValue(candidates.name(), 0, 0, 0, Bytes.EMPTY, 0), null)
+                : new Event(EventType.PUT, leader.getFirst(), null);
+        if (now.equals(reported)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        reported = now;
+        CompletionStage<?> returned = subscription.deliver(List.of(now));
+        firstReport.complete(null);
+        return returned;
     }
 }

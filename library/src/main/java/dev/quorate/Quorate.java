@@ -400,11 +400,10 @@ public interface Quorate extends AutoCloseable {
      *
      * <p>Locks are not reentrant: two calls exclude each other, also on one thread. The keys are {@code NAME/LEASE}, so
      * {@code etcdctl lock} and Go's {@code concurrency.Mutex} share the queue. Unlike there, other keys under
-     * {@code NAME/} block nothing, so the locks {@code a} and {@code a/b} are independent. A key still counts if it was
-     * overwritten, and its name there has 12 to 16 lower-case hexadecimal digits. Each acquisition reads the other keys
-     * whose names there begin with such a digit, so thousands of them make it slow. Lists, views and deletions of a
-     * prefix include the keys of locks, so a prefix such as {@code locks/} keeps them apart. {@link NamedLocks} has
-     * reentrant locks.
+     * {@code NAME/} block nothing, so the locks {@code a} and {@code a/b} are independent. An overwritten key counts
+     * while the lease in its name exists. Each acquisition reads the other keys whose names there begin with a
+     * hexadecimal digit, so thousands of them make it slow. Lists, views and deletions of a prefix include the keys of
+     * locks, so a prefix such as {@code locks/} keeps them apart. {@link NamedLocks} has reentrant locks.
      *
      * <p>The release of a lock revokes its lease. A client that locks often grants its next leases in advance, and
      * revokes an unused one after at most 4 s.

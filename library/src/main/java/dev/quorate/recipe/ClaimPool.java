@@ -5,8 +5,11 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.inbound.HoldCalls;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.Event;
+import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
+import dev.quorate.api.model.KeyValue;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -27,10 +30,13 @@ public final class ClaimPool {
 
     final SpareLeases spares;
     final CombinedCalls combined;
+    final Refusals refusals;
     private final Bytes namespace;
     private final SharedWatchStream stream;
 
-    private ClaimPool(SpareLeases spares, CombinedCalls combined, SharedWatchStream stream, Bytes namespace) {
+    private ClaimPool(
+            SpareLeases spares, CombinedCalls combined, SharedWatchStream stream, Refusals refusals, Bytes namespace) {
+        this.refusals = refusals;
         this.spares = spares;
         this.combined = combined;
         this.stream = stream;
@@ -53,12 +59,13 @@ public final class ClaimPool {
                 new SpareLeases(services.leases(), combined, scheduler, idleNanos),
                 combined,
                 new SharedWatchStream(services.watches(), scheduler, idleNanos),
+                new Refusals(),
                 Bytes.EMPTY);
     }
 
     /** Returns this pool for claims whose services add a prefix to each key. */
     public ClaimPool in(Bytes prefix) {
-        return new ClaimPool(spares, combined, stream, prefix);
+        return new ClaimPool(spares, combined, stream, refusals, prefix);
     }
 
     /** Returns a key of a claim as the store has it. */
@@ -72,6 +79,21 @@ public final class ClaimPool {
      */
     CompletableFuture<Void> awaitDeletion(Bytes key, long revision) {
         return stream.watch(KeyRange.single(stored(key)), revision, response -> true);
+    }
+
+    /** Like {@link #awaitDeletion}, but also ends after it has reported a put that takes the key from its lease. */
+    CompletableFuture<Void> awaitLoss(KeyValue key, long revision, Runnable onOverwrite) {
+        return stream.watch(KeyRange.single(stored(key.key())), revision, List.of(), response -> {
+            for (Event event : response.events()) {
+                if (event.type() == EventType.DELETE) {
+                    return true;
+                } else if (event.kv().lease() != key.lease()) {
+                    onOverwrite.run();
+                    return true;
+                }
+            }
+            return false;
+        });
     }
 
     /** Watches the deletions under a prefix after a revision. See {@link SharedWatchStream#watch} for the result. */

@@ -32,6 +32,7 @@ public final class Claims {
     private final Set<StandingClaim> standing = new LinkedHashSet<>();
     private final Set<LockQueues.Waiter> waiters = new LinkedHashSet<>();
     private boolean closed;
+    private volatile boolean keepsKeys;
 
     /** Creates it for a remote cluster, with the TTL of each lease. It logs and shares nothing. */
     public Claims(Scheduler scheduler, long ttlSeconds) {
@@ -185,14 +186,14 @@ public final class Claims {
         }
         copy(waiters).forEach(LockQueues.Waiter::leave);
         List<Claim> all = copy(unrevoked);
-        all.forEach(Claim::close);
+        all.forEach(claim -> claim.close(keepsKeys));
         copy(standing).forEach(StandingClaim::close);
         return CompletableFuture.allOf(all.stream().map(Claim::revoked).toArray(CompletableFuture<?>[]::new));
     }
 
     /** Lets the claims that hold keep their keys after {@link #close}, until their leases expire. */
     public void keepKeys() {
-        copy(unrevoked).forEach(Claim::keepKey);
+        keepsKeys = true;
     }
 
     /** Stops the revocations that are still pending after {@link #close}. Their leases expire. */

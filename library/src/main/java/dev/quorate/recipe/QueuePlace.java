@@ -2,7 +2,7 @@
 package dev.quorate.recipe;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.inbound.Kv;
+import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.KeyValues;
 import dev.quorate.api.model.RangeRequest;
@@ -16,11 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Follows one key of a {@link KeyQueue} until it is deleted, and reports when its {@link Role} is granted. Thread-safe.
+ * Follows one key of a {@link KeyQueue} until it is lost, or its {@link Role} is granted. Thread-safe.
  *
  * <p>Near the front, one watcher gets all deletions of the queue in their order. It shows that the keys ahead are gone
  * while the own one exists, so a hand-over needs no request. Further back, a key watches only itself and one key ahead,
@@ -38,45 +37,38 @@ final class QueuePlace {
     /** The same for a reader, ahead of which many others may hold. */
     private static final int READERS_AHEAD_MAX = 64;
 
-    /** Most holds are shorter, and need no watcher. It gets earlier deletions too, and a release notices them. */
-    static final long WATCH_DELAY_NANOS = 20_000_000;
-
     /** Age up to which a read of the own key confirms a turn. */
     private static final long RECENT_NANOS = 100_000_000;
 
-    private final Kv kv;
+    /** A key far behind reads the whole queue at each third check, which is once per TTL. */
+    private static final int CHECKS_PER_READ = 3;
+
+    /**
+     * A grant.
+     *
+     * @param key the key, with a revision at which it was granted
+     * @param readRevision of the last read of the key
+     */
+    record Grant(RangeResponse key, long readRevision) {}
+
+    final CompletableFuture<Grant> granted = new CompletableFuture<>();
+
+    private final Services services;
     private final ClaimPool pool;
     private final Attempts work;
-    private final WorkLog log;
     private final Bytes name;
     private final KeyValue own;
     private final Role role;
-    private final Consumer<RangeResponse> onFirst;
-    private final AtomicBoolean first = new AtomicBoolean();
-    private final AtomicBoolean warned = new AtomicBoolean();
     private volatile boolean behind;
 
-    /**
-     * Creates it.
-     *
-     * @param onFirst gets the key, with a revision at which it was granted; called once at most
-     */
-    QueuePlace(
-            Kv kv,
-            ClaimPool pool,
-            Attempts work,
-            WorkLog log,
-            Bytes name,
-            KeyValue own,
-            Consumer<RangeResponse> onFirst) {
-        this.kv = kv;
+    /** The owner cancels the work after the grant. */
+    QueuePlace(Services services, ClaimPool pool, Attempts work, Bytes name, KeyValue own) {
+        this.services = services;
         this.pool = pool;
         this.work = work;
-        this.log = log;
         this.name = name;
         this.own = own;
         role = Role.of(own.key());
-        this.onFirst = onFirst;
     }
 
     /** Returns the request for the last keys up to a create revision, the latest first; 0 for the end of the queue. */
@@ -92,22 +84,22 @@ final class QueuePlace {
      * Returns the participants of a {@link #request} from its response, and for a reader all up to one that is none.
      */
     static CompletableFuture<RangeResponse> complete(
-            Kv kv, Bytes name, Role role, RangeRequest request, RangeResponse page) {
+            Services services, Bytes name, Role role, RangeRequest request, RangeResponse page) {
         Participants participants = new Participants(name);
-        return participants.complete(kv, request, page).thenCompose(found -> {
+        return participants.complete(services, request, page).thenCompose(found -> {
             if (found.kvs().size() < request.limit() || !role.isGranted(found.kvs())) {
                 return CompletableFuture.completedFuture(found);
             }
             return read(
-                    kv,
+                    services,
                     name,
                     role,
                     participants.request(SortOrder.DESCEND, request.maxCreateRevision(), 8 * request.limit()));
         });
     }
 
-    static CompletableFuture<RangeResponse> read(Kv kv, Bytes name, Role role, RangeRequest request) {
-        return kv.range(request).thenCompose(page -> complete(kv, name, role, request, page));
+    static CompletableFuture<RangeResponse> read(Services services, Bytes name, Role role, RangeRequest request) {
+        return services.kv().range(request).thenCompose(page -> complete(services, name, role, request, page));
     }
 
     /**
@@ -116,24 +108,32 @@ final class QueuePlace {
      * @param read the participants of a {@link #request} that ends at the own key
      */
     CompletableFuture<Void> follow(RangeResponse read, long checkNanos) {
-        CompletableFuture<Void> gone =
-                watch(read, false).exceptionallyCompose(failure -> work.repeat(this::readAndWatch));
-        checkAfter(checkNanos, gone);
+        CompletableFuture<Void> gone = watch(read).exceptionallyCompose(failure -> work.repeat(this::readAndWatch));
+        if (!granted.isDone()) {
+            checkAfter(checkNanos, 1, gone);
+        }
         return gone;
     }
 
-    private void checkAfter(long nanos, CompletableFuture<Void> gone) {
+    /** Reads the queue for a key that was granted. A restore can bring back an earlier holder, and then it is empty. */
+    CompletableFuture<RangeResponse> confirm() {
+        return readQueue()
+                .thenApply(read -> !read.kvs().isEmpty() && role.isGranted(ahead(read))
+                        ? read
+                        : new RangeResponse(read.header(), KeyValues.EMPTY, false, 0));
+    }
+
+    /** No event shows that the lease of an overwritten key has ended. */
+    private void checkAfter(long nanos, long count, CompletableFuture<Void> gone) {
         var _ = work.after(nanos).thenRun(() -> {
-            checkAfter(nanos, gone);
-            boolean near = !behind && !first.get();
-            var _ = work.once(() -> near ? readQueue() : kv.range(RangeRequest.of(own.key())), nanos)
+            checkAfter(nanos, count + 1, gone);
+            boolean whole = !behind || count % CHECKS_PER_READ == 0;
+            var _ = work.once(() -> whole ? readQueue() : services.kv().range(RangeRequest.of(own.key())), nanos)
                     .thenAccept(read -> {
                         if (!endsAtOwnKey(read)) {
                             gone.complete(null);
-                        } else if (near && role.isGranted(ahead(read))) {
+                        } else if (whole && role.isGranted(ahead(read))) {
                             reportFirst(read.header(), read.header().revision());
-                        } else if (near) {
-                            warnOfKeyWithoutLease(ahead(read));
                         }
                     });
         });
@@ -147,19 +147,19 @@ final class QueuePlace {
     private boolean endsAtOwnKey(RangeResponse read) {
         return !read.kvs().isEmpty()
                 && read.kvs().get(0).key().equals(own.key())
-                && read.kvs().get(0).createRevision() == own.createRevision();
+                && read.kvs().get(0).createRevision() == own.createRevision()
+                && read.kvs().get(0).lease() == own.lease();
     }
 
     private CompletableFuture<Void> readAndWatch() {
-        boolean wasFirst = first.get();
-        return work.track(readQueue()).thenCompose(read -> watch(read, wasFirst));
+        return work.track(readQueue()).thenCompose(this::watch);
     }
 
     private CompletableFuture<RangeResponse> readQueue() {
-        return read(kv, name, role, request(name, role, own.createRevision()));
+        return read(services, name, role, request(name, role, own.createRevision()));
     }
 
-    private CompletableFuture<Void> watch(RangeResponse read, boolean wasFirst) {
+    private CompletableFuture<Void> watch(RangeResponse read) {
         long revision = read.header().revision();
         if (!endsAtOwnKey(read)) {
             return CompletableFuture.completedFuture(null);
@@ -167,14 +167,10 @@ final class QueuePlace {
         List<KeyValue> ahead = ahead(read);
         behind = ahead.size() > aheadMax(role);
         if (role.isGranted(ahead)) {
-            CompletableFuture<Void> delay = work.after(WATCH_DELAY_NANOS);
             reportFirst(read.header(), revision);
-            return delay.thenCompose(over -> work.track(pool.awaitDeletion(own.key(), revision)));
-        } else if (wasFirst) { // a restore has brought back an earlier holder
-            return CompletableFuture.completedFuture(null);
+            return new CompletableFuture<>();
         }
         role.requireOneLimit(ahead);
-        warnOfKeyWithoutLease(ahead);
         return behind ? watchFromBehind(ahead, revision) : watchFront(ahead, read.header());
     }
 
@@ -185,10 +181,7 @@ final class QueuePlace {
         ClaimPool.Listener listener = (deleted, revision) -> {
             if (deleted.contains(own.key())) {
                 return true;
-            } else if (!first.get()
-                    && remaining.removeIf(key -> deleted.contains(key.key()))
-                    && role.isGranted(remaining)) {
-                remaining.clear(); // this listener lasts as long as the hold
+            } else if (remaining.removeIf(key -> deleted.contains(key.key())) && role.isGranted(remaining)) {
                 if (work.nanos() - readNanos > RECENT_NANOS) {
                     unconfirmed.set(true);
                 } else {
@@ -224,21 +217,7 @@ final class QueuePlace {
     }
 
     private void reportFirst(ResponseHeader header, long revision) {
-        if (!first.getAndSet(true)) {
-            ResponseHeader then =
-                    new ResponseHeader(header.clusterId(), header.memberId(), revision, header.raftTerm());
-            onFirst.accept(new RangeResponse(then, KeyValues.of(List.of(own)), false, 1));
-        }
-    }
-
-    private void warnOfKeyWithoutLease(List<KeyValue> ahead) {
-        for (KeyValue key : ahead) {
-            if (key.lease() == 0 && !warned.getAndSet(true)) {
-                log.warn("waits for the key "
-                        + WorkLog.quote(pool.stored(key.key()).toUtf8())
-                        + ", which has no lease and never expires, because it was overwritten; delete it if its"
-                        + " holder has ended, or use another name if the key is your data");
-            }
-        }
+        ResponseHeader then = new ResponseHeader(header.clusterId(), header.memberId(), revision, header.raftTerm());
+        granted.complete(new Grant(new RangeResponse(then, KeyValues.of(List.of(own)), false, 1), header.revision()));
     }
 }

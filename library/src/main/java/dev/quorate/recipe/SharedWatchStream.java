@@ -49,15 +49,19 @@ final class SharedWatchStream {
      *     the watcher, and also when the watcher resumes: a store that was restored meanwhile may never send a deletion
      */
     CompletableFuture<Void> watch(KeyRange range, long fromRevision, Predicate<WatchResponse> isLast) {
+        return watch(range, fromRevision, List.of(WatchFilter.NO_PUT), isLast);
+    }
+
+    /** Like the other form, for the events that pass some filters. */
+    CompletableFuture<Void> watch(
+            KeyRange range, long fromRevision, List<WatchFilter> filters, Predicate<WatchResponse> isLast) {
         Watcher watcher = new Watcher(isLast, new CompletableFuture<>());
         steps.execute(() -> {
             try {
                 Stream stream = current == null ? new Stream() : current;
                 current = stream;
                 stream.add(
-                        watcher,
-                        new WatchCreateRequest(
-                                range, fromRevision, false, List.of(WatchFilter.NO_PUT), false, ++lastId, false));
+                        watcher, new WatchCreateRequest(range, fromRevision, false, filters, false, ++lastId, false));
             } catch (RuntimeException e) {
                 current = null;
                 watcher.ended.completeExceptionally(e);

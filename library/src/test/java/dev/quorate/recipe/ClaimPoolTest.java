@@ -223,6 +223,7 @@ class ClaimPoolTest {
         Claim first = lock("m");
         Claim second = lock("m");
         first.release();
+        store.pass(20);
         store.keys.put(first.key().key(), first.key());
         store.endWatchers(0);
         assertThat(second.lost()).isCompleted();

@@ -148,7 +148,7 @@ class CombinedCallsTest {
         }
         release(claim);
         assertThat(store.keys).isEmpty();
-        assertThat(claim.wasLost()).isFalse();
+        assertThat(claim.wasLost()).isTrue();
     }
 
     @Test

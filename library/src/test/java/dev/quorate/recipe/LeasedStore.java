@@ -22,6 +22,7 @@ import dev.quorate.api.model.LeaseGrantRequest;
 import dev.quorate.api.model.LeaseGrantResponse;
 import dev.quorate.api.model.LeaseKeepAliveResponse;
 import dev.quorate.api.model.LeaseRevokeResponse;
+import dev.quorate.api.model.LeaseTimeToLiveResponse;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RangeRequest;
@@ -34,6 +35,7 @@ import dev.quorate.api.model.SortOrder;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
 import dev.quorate.api.model.WatchCreateRequest;
+import dev.quorate.api.model.WatchFilter;
 import dev.quorate.api.model.WatchResponse;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
@@ -83,17 +85,17 @@ public final class LeasedStore implements Scheduler {
     Map<Bytes, KeyValue> stale;
 
     long revision = 1;
+    long lastLease;
     int calls;
     int openedStreams;
     int deliveries;
     private final Set<Stream> streams = new HashSet<>();
-    private final List<Event> deletions = new ArrayList<>();
+    private final List<Event> events = new ArrayList<>();
 
     private final List<Watcher> watchers = new ArrayList<>();
     private final Map<String, Queue<Script>> scripts = new HashMap<>();
     private final List<Timer> timers = new ArrayList<>();
     private long now;
-    private long lastLease;
 
     private record Timer(long dueNanos, Runnable task, CompletableFuture<Void> handle) {}
 
@@ -196,6 +198,10 @@ public final class LeasedStore implements Scheduler {
             }
             case "keepAlive" ->
                 new LeaseKeepAliveResponse(header(), (Long) argument, leases.contains(argument) ? 10 : 0);
+            case "timeToLive" -> {
+                boolean exists = leases.contains(argument);
+                yield new LeaseTimeToLiveResponse(header(), (Long) argument, -1, exists ? 10 : 0, List.of());
+            }
             case "release", "grants" -> combine(argument);
             case "revoke" -> revoke((Long) argument);
             default -> throw new AssertionError(method);
@@ -296,11 +302,23 @@ public final class LeasedStore implements Scheduler {
         Objects.requireNonNull(keys.remove(key));
         Event deletion = new Event(EventType.DELETE, new KeyValue(key, 0, ++revision, 0, Bytes.EMPTY, 0), null);
         if (!silent) {
-            deletions.add(deletion);
+            events.add(deletion);
             deliveries += (int) watchers.stream()
                     .filter(watcher -> watcher.request.range().contains(key))
                     .count();
             List.copyOf(watchers).forEach(watcher -> watcher.send(deletion));
+        }
+    }
+
+    /** Writes a key without a lease, as its second version. */
+    void overwrite(Bytes key) {
+        long created = keys.containsKey(key) ? keys.get(key).createRevision() : ++revision;
+        KeyValue written = new KeyValue(key, created, ++revision, 2, Bytes.EMPTY, 0);
+        keys.put(key, written);
+        if (!silent) {
+            Event put = new Event(EventType.PUT, written, null);
+            events.add(put);
+            List.copyOf(watchers).forEach(watcher -> watcher.send(put));
         }
     }
 
@@ -351,11 +369,12 @@ public final class LeasedStore implements Scheduler {
     }
 
     private record Watcher(Stream stream, WatchCreateRequest request) {
-        void send(Event deletion) {
-            if (request.range().contains(deletion.kv().key())
-                    && deletion.kv().modRevision() >= request.startRevision()) {
+        void send(Event event) {
+            if (request.range().contains(event.kv().key())
+                    && event.kv().modRevision() >= request.startRevision()
+                    && (event.type() == EventType.DELETE || !request.filters().contains(WatchFilter.NO_PUT))) {
                 Events events = Events.ofEncoded(
-                        List.of(Events.encode(EventType.DELETE, deletion.kv().encode(), null)));
+                        List.of(Events.encode(event.type(), event.kv().encode(), null)));
                 send(false, false, 0, events);
             }
         }
@@ -383,7 +402,7 @@ public final class LeasedStore implements Scheduler {
             Watcher watcher = new Watcher(this, request);
             watchers.add(watcher);
             watcher.send(true, false, 0, Events.EMPTY);
-            List.copyOf(deletions).forEach(watcher::send);
+            List.copyOf(events).forEach(watcher::send);
         }
 
         @Override

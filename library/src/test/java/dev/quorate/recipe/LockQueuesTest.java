@@ -25,6 +25,7 @@ class LockQueuesTest {
     private final LeasedStore store = new LeasedStore();
     private final LockQueues here = new LockQueues();
     private final LockQueues elsewhere = new LockQueues();
+    private final ClaimPool poolHere = ClaimPool.none(store.services, store);
     private final List<Claims> owners = new ArrayList<>();
 
     @AfterEach
@@ -40,7 +41,8 @@ class LockQueuesTest {
     }
 
     private Waiter call(LockQueues client, LockQueues.Target target, boolean waits) {
-        Claims owner = new Claims(store, 10, true, new WorkLog(store, null), null, new Turns(store).place());
+        ClaimPool pool = client == here ? poolHere : null;
+        Claims owner = new Claims(store, 10, true, new WorkLog(store, null), pool, new Turns(store).place());
         owners.add(owner);
         return owner.await(client, target, store.services, () -> waits);
     }

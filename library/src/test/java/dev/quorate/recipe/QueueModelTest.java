@@ -189,7 +189,7 @@ class QueueModelTest {
 
     private boolean hasValidGuard(Holder holder) {
         KeyValue stored = store.keys.get(holder.claim.key().key());
-        return stored != null && stored.createRevision() == holder.claim.guard().number();
+        return stored != null && stored.createRevision() == holder.claim.key().createRevision();
     }
 
     private void requireExclusion(int limit) {

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.tests.client;
 
+import static dev.quorate.api.waiting.Conditions.await;
 import static dev.quorate.tests.client.Results.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.Hold;
+import dev.quorate.HoldLostException;
 import dev.quorate.NamedLocks;
 import dev.quorate.Quorate;
 import dev.quorate.Txn;
@@ -65,7 +68,9 @@ abstract class ExclusionCases extends QuorateCases {
         for (FutureTask<Boolean> worker : workers) {
             assertThat(worker.get()).isTrue();
         }
-        assertThat(store.list(outer + "/")).allMatch(entry -> entry.text().equals("ordinary"));
+        await(
+                "the deletion of the lost keys",
+                () -> store.list(outer + "/").allMatch(entry -> entry.text().equals("ordinary")));
     }
 
     private void step(Quorate client, Random random) throws Exception {
@@ -86,10 +91,14 @@ abstract class ExclusionCases extends QuorateCases {
             default -> {
                 Optional<Hold> got =
                         random.nextBoolean() ? Optional.of(client.lock(name)) : client.tryLock(name, Duration.ZERO);
-                if (got.isPresent()) {
-                    try (Hold hold = got.get()) {
-                        work(name, random.nextBoolean() ? () -> {} : () -> overwrite(hold));
+                if (got.isPresent() && random.nextBoolean()) {
+                    try (Hold _ = got.get()) {
+                        work(name, () -> {});
                     }
+                } else if (got.isPresent()) {
+                    work(name, () -> overwrite(got.get()));
+                    get(got.get().lost().toCompletableFuture());
+                    assertThatThrownBy(got.get()::close).isInstanceOf(HoldLostException.class);
                 }
             }
         }

@@ -18,6 +18,7 @@ import dev.quorate.Registration;
 import dev.quorate.Subscription;
 import dev.quorate.Txn;
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.LeaseGrantRequest;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -35,6 +36,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Locks, leadership and registration. */
@@ -336,19 +338,41 @@ abstract class HoldCases extends QuorateCases {
     }
 
     @Test
-    void anOverwrittenKeyExcludesOthersUntilItsClaimDeletesIt() throws Exception {
+    void anOverwrittenKeyIsLostButExcludesOthersUntilItsHoldIsClosed() throws Exception {
         Hold hold = client.lock(name);
-        store.put(keyOf(hold), Bytes.utf8("overwritten"));
-        try (LibraryLog log = new LibraryLog(keyOf(hold).toUtf8())) {
-            Future<Hold> waiter = inBackground(() -> store.namespace(prefix).lock("m"));
-            assertThat(log.next().getMessage())
-                    .startsWith("the lock \"" + name + "\" waits for the key")
-                    .contains("no lease");
-            assertThat(waiter).isNotDone();
-            hold.close();
-            waiter.get().close();
+        try (LibraryLog log = new LibraryLog(name + "\" has lost its key")) {
+            store.put(keyOf(hold), Bytes.utf8("overwritten"));
+            assertThat(guardHolds(hold)).isFalse();
+            get(hold.lost().toCompletableFuture());
+            assertThat(log.next().getMessage()).contains("overwritten");
         }
-        assertThat(queue()).isEmpty();
+        assertThat(store.tryLock(name, Duration.ZERO)).isEmpty();
+        Future<Hold> waiter = inBackground(() -> store.namespace(prefix).lock("m"));
+        awaitQueue(2);
+        assertThat(waiter).isNotDone();
+        assertThatThrownBy(hold::close).isInstanceOf(HoldLostException.class);
+        waiter.get().close();
+        awaitQueue(0);
+    }
+
+    @Test
+    @Tag("slow")
+    void anOverwrittenKeyCountsOnlyWhileTheLeaseInItsNameExists() throws Exception {
+        List.of("queued", "done").forEach(value -> store.put(name + "/1736486400000", value));
+        long lease = get(store.services().leases().grant(new LeaseGrantRequest(LONG_TTL.toSeconds(), 0)))
+                .id();
+        assertThat(store.holder(name)).isEmpty();
+        store.tryLock(name, Duration.ZERO).orElseThrow().close();
+
+        List.of("crashed", "overwritten").forEach(value -> store.put(name + "/" + Long.toHexString(lease), value));
+        BlockingQueue<Optional<Entry>> leaders = new LinkedBlockingQueue<>();
+        store.followLeader(name, leaders::add);
+        assertThat(leaders.remove().map(Entry::text)).hasValue("overwritten");
+        assertThat(store.tryLock(name, Duration.ZERO)).isEmpty();
+
+        get(store.services().leases().revoke(lease));
+        assertThat(leaders.take()).isEmpty();
+        store.tryLock(name, Duration.ZERO).orElseThrow().close();
     }
 
     @Test
