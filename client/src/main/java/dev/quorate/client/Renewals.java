@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Without a response within 500 ms, or twice the time that the last one took, a renewal is retried on the next
  * endpoint or on a new connection. The other calls move with it, unless the member has just served one with its
- * leader's help, or the client itself has paused.
+ * leader's help.
  *
  * <p>Renewals have their own timer, and their own connection if the channel offers one. Until that is open, they share
  * that of the other calls, so a lease survives while no further connection is possible. Their own may lead to another
@@ -38,11 +39,17 @@ import org.jspecify.annotations.Nullable;
 final class Renewals extends Exchange {
     private static final long PATIENCE_NANOS = 500_000_000;
     private static final long UNUSED_NANOS = 30_000_000_000L;
-    private static final long PAUSE_NANOS = 100_000_000;
+
+    /** Last part of the wait. It starts when the timer runs, so that a client that has paused reads its responses. */
+    private static final long GRACE_NANOS = 100_000_000;
+
+    /** Most requests in flight, all of which are sent again if one is late. */
+    private static final int SENT_MAX = 256;
+
     private static final int TTLS_MAX = 10_000;
 
-    private final Map<Long, Set<CompletableFuture<LeaseKeepAliveResponse>>> sent = new LinkedHashMap<>();
-    private final Map<Long, Set<CompletableFuture<LeaseKeepAliveResponse>>> waiting = new LinkedHashMap<>();
+    private final SequencedMap<Long, Set<CompletableFuture<LeaseKeepAliveResponse>>> sent = new LinkedHashMap<>();
+    private final SequencedMap<Long, Set<CompletableFuture<LeaseKeepAliveResponse>>> waiting = new LinkedHashMap<>();
 
     private final Map<Long, Long> sentNanos = new HashMap<>(); // by lease, like the next one
     private final Map<Long, Long> ttlNanos = new HashMap<>();
@@ -52,6 +59,7 @@ final class Renewals extends Exchange {
     private @Nullable Endpoint next; // of the next attempt, in place of that of the other calls
     private boolean away; // from the member of the other calls
     private int detours;
+    private boolean inGrace;
 
     Renewals(Calls calls) {
         super(
@@ -98,8 +106,17 @@ final class Renewals extends Exchange {
         }
     }
 
+    /** Fills the window, the longest waiting lease first. */
+    private void sendWaiting() {
+        waiting.keySet().stream()
+                .filter(id -> !sent.containsKey(id))
+                .limit(SENT_MAX - sent.size())
+                .toList()
+                .forEach(this::sendIfDue);
+    }
+
     private void sendIfDue(long id) {
-        if (!sent.containsKey(id) && waiting.containsKey(id)) {
+        if (sent.size() < SENT_MAX && !sent.containsKey(id) && waiting.containsKey(id)) {
             sent.put(id, waiting.remove(id));
             sentNanos.put(id, scheduler.nanos());
             send(LeaseMethods.KEEP_ALIVE.request().encode(new LeaseKeepAliveRequest(id)));
@@ -159,7 +176,9 @@ final class Renewals extends Exchange {
     /** Short enough to save a lease of a few seconds. It grows if all members are slow. */
     @Override
     long patienceNanos() {
-        return sent.isEmpty() ? UNUSED_NANOS : Math.max(learnedNanos(), PATIENCE_NANOS << Math.min(silentRounds(), 4));
+        return sent.isEmpty()
+                ? UNUSED_NANOS
+                : Math.max(learnedNanos(), PATIENCE_NANOS << Math.min(silentRounds(), 4)) - GRACE_NANOS;
     }
 
     /**
@@ -175,6 +194,11 @@ final class Renewals extends Exchange {
 
     @Override
     void onSilence() {
+        if (!sent.isEmpty() && !inGrace) {
+            inGrace = true;
+            awaitResponse(GRACE_NANOS);
+            return;
+        }
         Endpoint silent = Objects.requireNonNull(endpoint);
         boolean serves = scheduler.nanos() - silent.servedNanos < PATIENCE_NANOS / 2;
         if (apart || (sent.isEmpty() && hasOwnChannel(silent))) {
@@ -184,7 +208,7 @@ final class Renewals extends Exchange {
             stop();
         } else if (!canMove()) {
             awaitResponse(patienceNanos());
-        } else if (serves || (!hasMoved() && timerDelayNanos() > PAUSE_NANOS)) {
+        } else if (serves) {
             next = calls.session().endpoints.other(silent, detours++);
             away = !next.equals(silent);
             restart(true);
@@ -195,14 +219,16 @@ final class Renewals extends Exchange {
 
     @Override
     void onReady() {
-        sent.forEach((id, callers) -> {
+        sent.reversed().forEach((id, callers) -> {
+            callers.addAll(waiting.getOrDefault(id, Set.of()));
             if (!callers.isEmpty()) {
-                waiting.computeIfAbsent(id, key -> new HashSet<>()).addAll(callers);
+                waiting.putFirst(id, callers);
             }
         });
         sent.clear();
         sentNanos.clear();
-        List.copyOf(waiting.keySet()).forEach(this::sendIfDue);
+        inGrace = false;
+        sendWaiting();
     }
 
     @Override
@@ -216,7 +242,8 @@ final class Renewals extends Exchange {
         }
         ttlNanos.put(response.id(), TimeUnit.SECONDS.toNanos(response.ttlSeconds()));
         accepted();
-        sendIfDue(response.id());
+        inGrace = false;
+        sendWaiting();
         awaitResponse(patienceNanos());
         pull();
         if (isRetired() && canMove()) {

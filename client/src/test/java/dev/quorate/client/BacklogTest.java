@@ -16,6 +16,7 @@ import dev.quorate.recipe.LeaseKeeper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -100,15 +101,27 @@ class BacklogTest {
     }
 
     @Test
-    void aPauseOfTheClientMovesNoOtherCall() {
+    void aPauseOfTheClientRepeatsNoRenewalAndMovesNoCall() {
         cluster.await(client.kv().put(PUT), 10);
-        cluster.a.script.add(_ -> {});
         CompletableFuture<?> renewal = client.leases().keepAlive(1);
         cluster.time.jump(800);
         cluster.await(renewal, 10);
 
         cluster.await(client.kv().put(PUT), 10);
-        assertThat(count(cluster.a, KvMethods.PUT)).isEqualTo(2);
+        assertThat(cluster.a.calls).hasSize(3);
+        assertThat(cluster.b.calls).isEmpty();
+    }
+
+    @Test
+    void aLateRenewalRepeatsOnlyAWindowOfRequests() {
+        cluster.await(client.kv().put(PUT), 10);
+        cluster.a.set(State.FROZEN);
+        CompletableFuture<?>[] renewals =
+                LongStream.range(0, 5000).mapToObj(client.leases()::keepAlive).toArray(CompletableFuture<?>[]::new);
+        cluster.await(CompletableFuture.allOf(renewals), 600);
+
+        assertThat(cluster.a.last().requests.size()).isEqualTo(256);
+        assertThat(cluster.b.last().requests.size()).isEqualTo(5000);
     }
 
     @Test
