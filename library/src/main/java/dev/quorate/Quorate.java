@@ -447,8 +447,7 @@ public interface Quorate extends AutoCloseable {
      *
      * <p>Read locks are not reentrant: a holder that asks for a second one waits behind any writer that waits for the
      * first. Nor can a hold be upgraded or downgraded. Each reader has a key {@code NAME/LEASE.read}, also while it
-     * waits, and reads those of the readers ahead of it, so thousands at one time make it slow. Otherwise the rules of
-     * {@link #lock(String)} apply.
+     * waits. Otherwise the rules of {@link #lock(String)} apply.
      */
     default Hold readLock(String name) throws InterruptedException {
         return readLock(Arguments.utf8(name, "name"));
@@ -466,13 +465,13 @@ public interface Quorate extends AutoCloseable {
     Optional<Hold> tryReadLock(Bytes name, Duration wait) throws InterruptedException;
 
     /**
-     * Waits for a permit of a semaphore. Each call counts, also on one thread. A permit waits until fewer than
-     * {@code limit} permits precede it, and for all earlier keys of locks and read locks with that name. The callers of
-     * one client wait with up to {@code limit} keys. A key is {@code NAME/LEASE.permit-LIMIT}. Otherwise the rules of
-     * {@link #lock(String)} apply.
+     * Waits for a permit of a semaphore. Each call counts, also on one thread. A permit waits until fewer permits
+     * precede it than the smallest limit among them and itself, and for all earlier keys of locks and read locks with
+     * that name. So the limit can change while the semaphore is in use: a lower one applies at once, and a higher one
+     * when the permits with the former limit are closed. The callers of one client wait with up to {@code limit} keys
+     * {@code NAME/LEASE.permit-LIMIT}. Otherwise the rules of {@link #lock(String)} apply.
      *
-     * @param limit the number of permits, which is positive, and the same in all clients
-     * @throws QuorateException also if the semaphore is in use with another limit
+     * @param limit the number of permits, which is positive
      */
     default Hold permit(String name, int limit) throws InterruptedException {
         return permit(Arguments.utf8(name, "name"), limit);

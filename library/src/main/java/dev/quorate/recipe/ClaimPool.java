@@ -8,35 +8,44 @@ import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** The spare leases and the watch stream of one client, whose claims all have the same TTL. Thread-safe. */
+/**
+ * What the claims of one client share: spare leases, a watch stream and reads. They all have the same TTL. Thread-safe.
+ */
 @API(status = API.Status.INTERNAL)
 public final class ClaimPool {
     /** Longest time for which an unused lease or stream is kept. */
     static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    /** Receives the deletions of one or more whole revisions. Must not block. */
-    interface Listener {
-        /** Returns whether to stop. The revision is that of the last deletion. */
-        boolean isLast(Set<Bytes> deleted, long revision);
-    }
-
     final SpareLeases spares;
     final CombinedCalls combined;
     final Refusals refusals;
+    final KeyChecks checks;
+    private final Map<List<Bytes>, SharedQueue> queues; // by namespace and name
     private final Bytes namespace;
     private final SharedWatchStream stream;
 
     private ClaimPool(
-            SpareLeases spares, CombinedCalls combined, SharedWatchStream stream, Refusals refusals, Bytes namespace) {
+            SpareLeases spares,
+            CombinedCalls combined,
+            SharedWatchStream stream,
+            Refusals refusals,
+            KeyChecks checks,
+            Map<List<Bytes>, SharedQueue> queues,
+            Bytes namespace) {
         this.refusals = refusals;
+        this.checks = checks;
+        this.queues = queues;
         this.spares = spares;
         this.combined = combined;
         this.stream = stream;
@@ -60,12 +69,27 @@ public final class ClaimPool {
                 combined,
                 new SharedWatchStream(services.watches(), scheduler, idleNanos),
                 new Refusals(),
+                new KeyChecks(services.kv(), scheduler),
+                new ConcurrentHashMap<>(),
                 Bytes.EMPTY);
     }
 
     /** Returns this pool for claims whose services add a prefix to each key. */
     public ClaimPool in(Bytes prefix) {
-        return new ClaimPool(spares, combined, stream, refusals, prefix);
+        return new ClaimPool(spares, combined, stream, refusals, checks, queues, prefix);
+    }
+
+    /** Returns a place in the client's queue of a name. The first claim there creates the queue. */
+    SharedQueue.Place join(Bytes name, Role role, Supplier<SharedQueue> create) {
+        List<Bytes> id = List.of(namespace, name);
+        while (true) {
+            SharedQueue queue = queues.computeIfAbsent(id, _ -> create.get());
+            SharedQueue.Place place = queue.join(role, () -> queues.remove(id, queue));
+            if (place != null) {
+                return place;
+            }
+            queues.remove(id, queue);
+        }
     }
 
     /** Returns a key of a claim as the store has it. */
@@ -96,17 +120,21 @@ public final class ClaimPool {
         });
     }
 
-    /** Watches the deletions under a prefix after a revision. See {@link SharedWatchStream#watch} for the result. */
-    CompletableFuture<Void> watchDeletions(Bytes prefix, long afterRevision, Listener listener) {
-        return stream.watch(KeyRange.prefix(stored(prefix)), afterRevision + 1, response -> {
-            Set<Bytes> deleted = new HashSet<>();
-            long revision = 0;
+    /**
+     * Watches the deletions in a range after a revision. See {@link SharedWatchStream#watch} for the result.
+     *
+     * @param listener gets the keys that one or more whole revisions have deleted, with the revisions; must not block
+     */
+    CompletableFuture<Void> watchDeletions(KeyRange range, long afterRevision, Consumer<Map<Bytes, Long>> listener) {
+        return stream.watch(new KeyRange(stored(range.key()), stored(range.end())), afterRevision + 1, response -> {
+            Map<Bytes, Long> deleted = new LinkedHashMap<>();
             for (Event event : response.events()) {
                 Bytes key = event.kv().key();
-                deleted.add(key.slice(namespace.length(), key.length()));
-                revision = event.kv().modRevision();
+                deleted.put(
+                        key.slice(namespace.length(), key.length()), event.kv().modRevision());
             }
-            return listener.isLast(deleted, revision);
+            listener.accept(deleted);
+            return false;
         });
     }
 

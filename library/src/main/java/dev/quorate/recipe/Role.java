@@ -2,13 +2,11 @@
 package dev.quorate.recipe;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.error.EtcdException;
-import dev.quorate.api.error.StatusCode;
-import dev.quorate.api.model.KeyValue;
-import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
 /**
@@ -40,39 +38,30 @@ public record Role(String suffix, long limit) {
         return !found.find() ? LOCK : found.group(1) == null ? READ : permit(Long.parseLong(found.group(1)));
     }
 
-    /** The rule of the queue: returns whether a participant holds while these keys precede it. */
-    boolean isGranted(Collection<KeyValue> ahead) {
-        return ahead.size() < limit && ahead.stream().allMatch(this::isRoleOf);
+    /**
+     * The rule of the queue: returns how many keys hold, counted from the front. Keys hold together if they are of one
+     * kind, and no more than the smallest of their limits. So all limits are kept while a semaphore's limit changes.
+     */
+    static <K> int countGranted(List<K> queue, Function<K, Role> roleOf) {
+        long limit = Long.MAX_VALUE;
+        Role first = queue.isEmpty() ? LOCK : roleOf.apply(queue.getFirst());
+        for (int i = 0; i < queue.size(); i++) {
+            Role role = roleOf.apply(queue.get(i));
+            limit = Math.min(limit, role.limit);
+            if (i >= limit || role.isPermit() != first.isPermit()) {
+                return i;
+            }
+        }
+        return queue.size();
     }
 
-    boolean isRoleOf(KeyValue key) {
-        return equals(of(key.key()));
+    /** Returns whether a participant holds while these precede it. */
+    boolean isGranted(List<Role> ahead) {
+        return countGranted(Stream.concat(ahead.stream(), Stream.of(this)).toList(), role -> role) > ahead.size();
     }
 
     public boolean isPermit() {
         return suffix.startsWith(PERMIT);
-    }
-
-    /**
-     * Fails for a permit behind one with another limit, since neither limit could be kept. The oldest permit decides,
-     * because a later one with another limit is about to fail itself.
-     *
-     * @param ahead the nearest first
-     */
-    void requireOneLimit(List<KeyValue> ahead) {
-        Role oldest = !isPermit()
-                ? this
-                : ahead.reversed().stream()
-                        .map(key -> of(key.key()))
-                        .filter(Role::isPermit)
-                        .findFirst()
-                        .orElse(this);
-        if (oldest.limit != limit) {
-            throw new EtcdException(
-                    StatusCode.FAILED_PRECONDITION,
-                    "the semaphore is in use with a limit of " + oldest.limit + " instead of " + limit
-                            + "; use one limit in all clients, and change it only while no permit is held");
-        }
     }
 
     /**

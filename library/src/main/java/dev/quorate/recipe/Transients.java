@@ -4,6 +4,7 @@ package dev.quorate.recipe;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.text.FailureText;
 import java.util.List;
 import org.apiguardian.api.API;
 
@@ -100,8 +101,10 @@ public final class Transients {
         };
     }
 
+    /** A member that is short of memory also resets a stream with unread responses. gRPC names that only in a text. */
     private static boolean isTooManyRequests(EtcdException failure) {
-        return EtcdError.REQUEST_TOO_MANY_REQUESTS.text().equals(failure.getMessage());
+        return EtcdError.REQUEST_TOO_MANY_REQUESTS.text().equals(failure.getMessage())
+                || FailureText.of(failure).contains("ENHANCE_YOUR_CALM");
     }
 
     /** Returns the reason for a watcher that ends with {@code UNAVAILABLE}, as {@link #ofCancelReason} reads it. */

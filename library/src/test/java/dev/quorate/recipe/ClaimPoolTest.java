@@ -251,7 +251,7 @@ class ClaimPoolTest {
             store.deliveries = 0;
             queue.remove(random.nextBoolean() ? 0 : random.nextInt(queue.size()))
                     .release();
-            assertThat(store.deliveries).isLessThanOrEqualTo(2 * QueuePlace.AHEAD_MAX + 2);
+            assertThat(store.deliveries).isLessThanOrEqualTo(2 * SharedQueue.AHEAD_MAX + 2);
         }
     }
 }

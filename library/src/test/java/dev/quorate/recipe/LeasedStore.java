@@ -89,6 +89,7 @@ public final class LeasedStore implements Scheduler {
     int calls;
     int openedStreams;
     int deliveries;
+    int keysRead;
     private final Set<Stream> streams = new HashSet<>();
     private final List<Event> events = new ArrayList<>();
 
@@ -226,8 +227,9 @@ public final class LeasedStore implements Scheduler {
                         .filter(key -> request.range().contains(key.key()))
                         .filter(key ->
                                 request.maxCreateRevision() == 0 || key.createRevision() <= request.maxCreateRevision())
+                        .filter(key -> key.createRevision() >= request.minCreateRevision())
                         .sorted(request.sortOrder() == SortOrder.DESCEND ? byAge.reversed() : byAge)
-                        .limit(Math.max(1, request.limit()))
+                        .limit(request.limit() == 0 ? Long.MAX_VALUE : request.limit())
                         .map(key -> request.keysOnly()
                                 ? new KeyValue(
                                         key.key(),
@@ -238,6 +240,7 @@ public final class LeasedStore implements Scheduler {
                                         0)
                                 : key)
                         .toList();
+        keysRead += found.size();
         return new RangeResponse(header(), KeyValues.of(found), false, found.size());
     }
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,8 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Locks, read locks and permits in one queue, against the rule as the guide states it. No writer's guard is valid
- * beside another holder's, no more permits than the limit have a valid one, and a waiter holds as soon as the rule lets
- * it, also behind holders that never release.
+ * beside another holder's, no more permits than their smallest limit have a valid one, and a waiter holds as soon as
+ * the rule lets it, also behind holders that never release.
  */
 class QueueModelTest {
     private static final Bytes NAME = Bytes.utf8("m");
@@ -45,10 +46,10 @@ class QueueModelTest {
             act(limit, writersPercent, readersPercent, step % 500 < 250);
             store.pass(random.nextInt(4) == 0 ? 30 : 0);
             collect();
-            requireExclusion(limit);
+            requireExclusion();
             requireNoNeedlessWait();
         }
-        finish(limit);
+        finish();
     }
 
     @ParameterizedTest
@@ -62,37 +63,28 @@ class QueueModelTest {
                 disturb();
                 store.pass(random.nextInt(40));
                 collect();
-                requireExclusion(limit);
+                requireExclusion();
             }
             store.outage = null;
             store.pass(5_000);
             collect();
             requireNoNeedlessWait();
         }
-        finish(limit);
+        finish();
     }
 
     @Test
-    void failsAPermitBehindOneWithAnotherLimit() {
+    void aPermitKeepsItsOwnLimitAndThoseAhead() {
         call(Role.permit(2), true);
+        assertThat(call(Role.permit(3), false).waiter.ended()).isCompleted();
+        Call third = call(Role.permit(3), true);
+        assertThat(third.waiter.ended()).isNotDone();
+
         collect();
-        for (boolean waits : List.of(true, false)) {
-            assertThat(call(Role.permit(3), waits).waiter.ended().exceptionNow())
-                    .hasMessageContainingAll("limit of 2", "3");
-            assertThat(store.keys).hasSize(1);
-        }
-    }
-
-    @Test
-    void waitsBehindAPermitThatIsAboutToFailForItsLimit() {
-        call(Role.permit(2), true);
-        Runnable removal = store.delayNext("revoke");
-        call(Role.permit(3), true);
-        Call right = call(Role.permit(2), true);
-        assertThat(right.waiter.ended()).isNotDone();
-
-        removal.run();
-        assertThat(right.waiter.ended()).isCompleted();
+        holders.getFirst().claim.release();
+        assertThat(third.waiter.ended()).isCompleted();
+        assertThat(call(Role.permit(2), false).waiter.leave()).isNull();
+        assertThat(call(Role.permit(3), false).waiter.leave()).isNotNull();
     }
 
     @Test
@@ -125,7 +117,9 @@ class QueueModelTest {
         int kind = random.nextInt(100);
         Role role = kind < writersPercent
                 ? Role.LOCK
-                : kind < writersPercent + readersPercent ? Role.READ : Role.permit(limit);
+                : kind < writersPercent + readersPercent
+                        ? Role.READ
+                        : Role.permit(limit + (random.nextInt(8) == 0 ? random.nextInt(4) : grows ? 0 : 2));
         int dice = random.nextInt(100);
         if (dice < (grows ? 60 : 25)) {
             call(role, true);
@@ -192,11 +186,15 @@ class QueueModelTest {
         return stored != null && stored.createRevision() == holder.claim.key().createRevision();
     }
 
-    private void requireExclusion(int limit) {
+    private void requireExclusion() {
         List<Role> roles = holders.stream().map(Holder::role).toList();
-        assertThat(roles.stream().distinct()).as("kinds of holders").hasSizeLessThan(2);
+        assertThat(roles.stream()
+                        .map(role -> suffixOf(role).replaceAll("[0-9]", ""))
+                        .distinct())
+                .as("kinds of holders")
+                .hasSizeLessThan(2);
         assertThat(roles).filteredOn(Role.LOCK::equals).hasSizeLessThan(2);
-        assertThat(roles).filteredOn(Role.permit(limit)::equals).hasSizeLessThanOrEqualTo(limit);
+        assertThat(roles).allMatch(role -> roles.size() <= role.limit());
         holders.forEach(holder -> assertThat(suffixOf(holder.claim.key())).isEqualTo(suffixOf(holder.role)));
     }
 
@@ -212,19 +210,21 @@ class QueueModelTest {
                 .isTrue();
     }
 
-    private static boolean grants(String suffix, List<KeyValue> ahead) {
-        int most = suffix.isEmpty()
-                ? 1
-                : suffix.equals(".read") ? Integer.MAX_VALUE : Integer.parseInt(suffix.substring(8));
-        return ahead.size() < most
-                && ahead.stream().allMatch(key -> suffixOf(key).equals(suffix));
+    static boolean grants(String suffix, List<KeyValue> ahead) {
+        List<String> all = Stream.concat(ahead.stream().map(QueueModelTest::suffixOf), Stream.of(suffix))
+                .toList();
+        return ahead.isEmpty()
+                || all.stream().allMatch(".read"::equals)
+                || all.stream()
+                        .allMatch(each ->
+                                each.startsWith(".permit-") && ahead.size() < Integer.parseInt(each.substring(8)));
     }
 
     private static String suffixOf(Role role) {
         return role.equals(Role.LOCK) ? "" : role.equals(Role.READ) ? ".read" : ".permit-" + role.limit();
     }
 
-    private static String suffixOf(KeyValue key) {
+    static String suffixOf(KeyValue key) {
         return key.key().toUtf8().replaceFirst("m/[0-9a-f]+", "");
     }
 
@@ -234,12 +234,12 @@ class QueueModelTest {
                 .toList();
     }
 
-    private void finish(int limit) {
+    private void finish() {
         for (int round = 0; round < 2000 && !(waiting.isEmpty() && holders.isEmpty()); round++) {
             holders.forEach(holder -> holder.claim.release());
             store.pass(200);
             collect();
-            requireExclusion(limit);
+            requireExclusion();
         }
         assertThat(waiting).as("waiters that never get their turn").isEmpty();
         assertThat(grants).isGreaterThan(100);

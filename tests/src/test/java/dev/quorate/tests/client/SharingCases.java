@@ -11,7 +11,6 @@ import dev.quorate.Hold;
 import dev.quorate.HoldLostException;
 import dev.quorate.NamedLocks;
 import dev.quorate.Quorate;
-import dev.quorate.QuorateException;
 import dev.quorate.Registration;
 import dev.quorate.Subscription;
 import dev.quorate.Txn;
@@ -88,13 +87,11 @@ abstract class SharingCases extends QuorateCases {
             holds.add(own.tryPermit("m", 10, Duration.ZERO).orElseThrow());
         }
         assertThat(own.tryPermit("m", 10, Duration.ZERO)).isEmpty();
-        assertThatThrownBy(() -> own.permit("m", 11))
-                .isInstanceOf(QuorateException.class)
-                .hasMessageContaining("limit of 10");
+        assertThat(own.tryPermit("m", 11, Duration.ZERO)).isEmpty();
         assertThatIllegalArgumentException().isThrownBy(() -> own.permit("m", 0));
         assertThat(own.list("m/")).hasSize(10).allMatch(entry -> entry.key().endsWith(".permit-10"));
 
-        FutureTask<Hold> waiter = queued(() -> own.permit("m", 10));
+        FutureTask<Hold> waiter = queued(() -> own.permit("m", 11));
         Hold released = holds.remove(5);
         released.close();
         holds.add(waiter.get());
