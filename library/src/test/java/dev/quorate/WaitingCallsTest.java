@@ -458,8 +458,8 @@ class WaitingCallsTest implements Scheduler {
         next("put");
         responses = () -> new CompletableFuture<>() {
             @Override
-            public CompletableFuture<Object> whenComplete(BiConsumer<? super Object, ? super Throwable> action) {
-                return isDone() ? super.whenComplete(action) : this;
+            public CompletableFuture<Object> whenComplete(BiConsumer<? super Object, ? super Throwable> dropped) {
+                return this;
             }
         };
         waiting(() -> store.txn().commitOnce("receipt", LIMIT));
@@ -469,9 +469,15 @@ class WaitingCallsTest implements Scheduler {
 
         List.copyOf(recoveries).forEach(Runnable::run);
         next("txn");
+    }
+
+    @Test
+    void recoveryEndsARequestWhoseResponseWasDropped() throws InterruptedException {
+        waiting(() -> store.txn().commitOnce("receipt", LIMIT));
+        Request dropped = next("grant");
         List.copyOf(recoveries).forEach(Runnable::run);
-        waiting(() -> store.put("key", "value"));
-        assertThat(requests).isEmpty();
+        assertThat(dropped.response).isCompletedExceptionally();
+        next("grant");
     }
 
     @Test

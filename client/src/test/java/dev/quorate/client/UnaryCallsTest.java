@@ -80,6 +80,27 @@ class UnaryCallsTest {
     }
 
     @Test
+    void disconnectionFailsASentWriteAndRetriesARead() {
+        cluster.a.script.add(_ -> {});
+        cluster.a.script.add(_ -> {});
+        CompletableFuture<?> put = client.kv().put(PUT);
+        CompletableFuture<?> get = client.kv().range(GET);
+        cluster.time.pass(10);
+        client.disconnect(FakeChannel.unavailable("the heap was full"));
+        assertThat(cluster.failure(put, 10).isOutcomeUnknown()).isTrue();
+        cluster.await(get, 100);
+        assertThat(cluster.history).isEmpty();
+    }
+
+    @Test
+    void disconnectionKeepsAWriteThatWasNotSent() {
+        CompletableFuture<?> put = client.kv().put(PUT);
+        client.disconnect(FakeChannel.unavailable("the heap was full"));
+        cluster.await(put, 1000);
+        assertThat(cluster.history).hasSize(1);
+    }
+
+    @Test
     void repeatsAWriteThatWasNotProcessed() {
         cluster.a.script.add(call -> call.end(FakeChannel.unavailable("refused stream"), true));
         cluster.await(client.kv().put(PUT), 10);

@@ -236,7 +236,6 @@ public final class LocalView implements AutoCloseable {
             return services.kv().range(request);
         });
         pending = call;
-        scheduler.afterFullHeap(() -> call.completeExceptionally(FullHeap.failure()), call);
         steps.when(call, (page, failure) -> {
             if (ended.isDone()) {
                 return;

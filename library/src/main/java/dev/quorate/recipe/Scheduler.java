@@ -37,8 +37,9 @@ public interface Scheduler {
     }
 
     /**
-     * Runs a task after each {@link FullHeap}, until a stage completes. Tasks run in the order of these calls. A task
-     * must not block, and must be harmless if no callback was dropped or its work has just ended. Takes no lock.
+     * Runs a task after each {@link FullHeap} that this scheduler {@linkplain #afterFullHeap(Runnable) looks for},
+     * until a stage completes. Tasks run in the order of these calls. A task must not block, and must be harmless if no
+     * callback was dropped or its work has just ended. Takes no lock.
      */
     default void afterFullHeap(Runnable task, CompletionStage<?> until) {}
 

@@ -35,7 +35,7 @@ final class SystemScheduler implements Scheduler {
     private long busyNanos;
     private long wakeNanos; // when the thread looks at the tasks again
     private boolean released;
-    private boolean watchesHeap;
+    private volatile boolean watchesHeap;
     private long checkNanos = nanos(); // confined to the thread, like the next field
     private long recoveredErrors = FullHeap.errors();
 
@@ -147,7 +147,7 @@ final class SystemScheduler implements Scheduler {
             if (Retry.anyPostponed()) {
                 runLogged(Retry::resume);
             }
-            if (errors != recoveredErrors) {
+            if (watchesHeap && errors != recoveredErrors) {
                 List.copyOf(recoveries.values()).forEach(SystemScheduler::runLogged);
                 recoveredErrors = errors;
             }

@@ -390,8 +390,18 @@ public final class Turns {
             }
         }
 
+        /** A {@link FullHeap} ends the request, because it may have dropped the response. */
         <T> CompletableFuture<T> leaveAfter(CompletableFuture<T> outcome) {
-            FullHeap.whenDone(scheduler, () -> outcome, (_, _) -> leave());
+            CompletableFuture<Void> left = new CompletableFuture<>();
+            Runnable end = () -> {
+                if (!outcome.isDone()) {
+                    outcome.completeExceptionally(FullHeap.failure());
+                }
+                leave();
+                left.complete(null);
+            };
+            scheduler.afterFullHeap(end, left);
+            var _ = outcome.whenComplete((_, _) -> end.run());
             return outcome;
         }
 
