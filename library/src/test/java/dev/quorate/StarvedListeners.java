@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class StarvedListeners {
     private static final Logger LOG = Logger.getLogger("dev.quorate");
+    private static Object @Nullable [] ballast;
+
+    @SuppressWarnings("UnusedVariable") // holds its memory while the heap is filled
+    private static byte @Nullable [] room;
 
     private enum Kind {
         WATCH,
@@ -70,10 +74,6 @@ final class StarvedListeners {
     private long heard;
     private boolean answering = true;
     private boolean listenerFails;
-    private Object @Nullable [] ballast;
-
-    @SuppressWarnings("UnusedVariable") // holds its memory while the heap is filled
-    private byte @Nullable [] room;
 
     private StarvedListeners() {
         services.attach(fake(Services.class));
@@ -168,7 +168,7 @@ final class StarvedListeners {
         List.copyOf(streams).forEach(stream -> stream.onAvailable.run());
     }
 
-    private void starve(Runnable task, int freeBytes) {
+    static void starve(Runnable task, int freeBytes) {
         room = new byte[freeBytes];
         for (int bytes = 1 << 16; bytes > 0; bytes >>= 8) {
             try {

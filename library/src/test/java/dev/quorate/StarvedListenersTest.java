@@ -12,13 +12,20 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@link StarvedListeners} in a JVM of its own. */
+/** Runs {@link StarvedListeners} and {@link StarvedHolders}, each in a JVM of its own. */
 @Tag("slow")
 class StarvedListenersTest {
-    private static final List<String> FREE_BYTES = List.of("1000000", "0", "64", "1000");
-
     @Test
     void subscriptionWorksOrReportsItsEndAfterAFullHeap() throws IOException, InterruptedException {
+        run(StarvedListeners.class, "1000000", "0", "64", "1000");
+    }
+
+    @Test
+    void lockAndCandidateContinueAfterAFullHeap() throws IOException, InterruptedException {
+        run(StarvedHolders.class, "0", "600");
+    }
+
+    private static void run(Class<?> main, String... freeBytes) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx8m",
@@ -27,8 +34,8 @@ class StarvedListenersTest {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
-                StarvedListeners.class.getName()));
-        command.addAll(FREE_BYTES);
+                main.getName()));
+        command.addAll(List.of(freeBytes));
         Process program = Conditions.killedAfterLimit(
                 new ProcessBuilder(command).redirectErrorStream(true).start());
         assertThat(new String(program.getInputStream().readAllBytes(), UTF_8)).doesNotContain("is silent", "\tat ");

@@ -76,7 +76,7 @@ public final class StandingClaim {
                 .thenComposeAsync(key -> begin(claim), steps);
         steps.when(over, (done, failure) -> {
             claim.release();
-            if (failure != null && (entered.isDone() ? pauses.isFinalStop(failure) : !Claim.isExpiry(failure))) {
+            if (failure != null && (entered.isDone() ? pauses.isFinalStop(failure) : isRefusal(failure))) {
                 end(EtcdException.causeOf(failure));
             } else {
                 if (failure != null && !ended.isDone()) {
@@ -86,6 +86,13 @@ public final class StandingClaim {
                 replace(claim, scheduler.nanos() - startNanos < STABLE_NANOS ? failures : 0);
             }
         });
+    }
+
+    /** After a full heap, this class releases its claim itself. */
+    private static boolean isRefusal(Throwable failure) {
+        return !Claim.isExpiry(failure)
+                && !FullHeap.note(failure)
+                && !(EtcdException.causeOf(failure) instanceof CancellationException);
     }
 
     private CompletableFuture<?> begin(Claim claim) {
