@@ -20,6 +20,9 @@ final class Endpoint {
     /** Time for which a new connection is kept, so that a cluster without a leader is not flooded with handshakes. */
     private static final long KEEP_NANOS = 500_000_000;
 
+    /** Half of the shortest wait for a renewal, so that a member which has failed during that wait does not count. */
+    private static final long SERVING_NANOS = 250_000_000;
+
     final String url;
     final Channel channel;
 
@@ -47,10 +50,14 @@ final class Endpoint {
         this.url = url;
         this.channel = channel;
         this.heardNanos = nowNanos;
-        this.servedNanos = nowNanos - PROBE_NANOS;
+        this.servedNanos = nowNanos - SERVING_NANOS;
         this.avoidedUntilNanos = nowNanos;
         this.keptUntilNanos = nowNanos;
         this.onClosed = onClosed;
+    }
+
+    boolean isServing(long nowNanos) {
+        return nowNanos - servedNanos < SERVING_NANOS;
     }
 
     /** Keeps the channel open until {@link #release}. */

@@ -200,7 +200,6 @@ final class Renewals extends Exchange {
             return;
         }
         Endpoint silent = Objects.requireNonNull(endpoint);
-        boolean serves = scheduler.nanos() - silent.servedNanos < PATIENCE_NANOS / 2;
         if (apart || (sent.isEmpty() && hasOwnChannel(silent))) {
             silent.channel.renewals().disconnect();
         }
@@ -208,7 +207,7 @@ final class Renewals extends Exchange {
             stop();
         } else if (!canMove()) {
             awaitResponse(patienceNanos());
-        } else if (serves) {
+        } else if (silent.isServing(scheduler.nanos())) {
             next = calls.session().endpoints.other(silent, detours++);
             away = !next.equals(silent);
             restart(true);

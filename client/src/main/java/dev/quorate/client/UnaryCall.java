@@ -5,6 +5,7 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.rpc.Method;
+import dev.quorate.client.channel.Channel;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,15 @@ final class UnaryCall<Q, A> extends Exchange {
     @Override
     boolean isRepeatable() {
         return repeatable;
+    }
+
+    /** See {@link RemoteServices#failingWithoutLeader}. */
+    @Override
+    Channel channelOf(Endpoint endpoint) {
+        Channel own = endpoint.channel.renewals();
+        return !calls.awaitsLeader() && endpoint.isServing(scheduler.nanos()) && own.isConnected()
+                ? own
+                : endpoint.channel;
     }
 
     @Override

@@ -4,8 +4,10 @@ package dev.quorate.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.WatchResponse;
 import dev.quorate.api.rpc.KvMethods;
 import dev.quorate.api.rpc.LeaseMethods;
@@ -166,6 +168,20 @@ class BacklogTest {
         cluster.a.set(State.FROZEN);
         cluster.time.pass(3000);
         cluster.await(client.kv().put(PUT), 10);
+    }
+
+    @Test
+    void aProbeOfTheConnectionBypassesOtherCallsOnlyWhileThoseAreServed() {
+        FakeChannel own = ownConnection(cluster.a);
+        keep();
+        Kv probed = client.failingWithoutLeader().kv();
+        cluster.await(client.kv().put(PUT), 10);
+        cluster.await(probed.range(RangeRequest.of(PUT.key())), 10);
+        assertThat(count(own, KvMethods.RANGE)).isOne();
+
+        cluster.time.pass(300);
+        cluster.await(probed.range(RangeRequest.of(PUT.key())), 10);
+        assertThat(count(cluster.a, KvMethods.RANGE)).isOne();
     }
 
     @Test
