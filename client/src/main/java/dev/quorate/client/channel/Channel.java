@@ -75,7 +75,8 @@ public interface Channel extends AutoCloseable {
          * Called exactly once, last.
          *
          * @param failure null if the server has ended the call with success
-         * @param unprocessed whether the server has certainly not seen the call, or has refused it in HTTP/2
+         * @param unprocessed whether the server has certainly not seen the call, or has refused it in HTTP/2 or for its
+         *     size
          */
         void onEnd(@Nullable EtcdException failure, boolean unprocessed);
     }

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,10 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
     private static final Pattern TOO_LATE =
             Pattern.compile("GOAWAY shut down transport|Stream IDs have been exhausted");
 
+    /** Texts of grpc-go and grpc-java for a message that is too large to be received, with its size. */
+    private static final Pattern TOO_LARGE = Pattern.compile(
+            "(?:grpc: received message larger than max \\(|gRPC message exceeds maximum size \\d+: )(\\d+)");
+
     private static final int CAUSES_MAX = 10;
 
     private final Method<?, ?> method;
@@ -54,6 +59,7 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
     private volatile @Nullable Connection connection;
     private volatile @Nullable ClientCall<Bytes, Bytes> call;
     private volatile @Nullable EtcdException ownFailure; // why this side has ended the call
+    private volatile int requestBytes;
     private volatile boolean hasStream;
     private volatile boolean headersSent;
     private volatile boolean answered;
@@ -92,6 +98,7 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
                 options.timeoutNanos() == 0
                         ? traced
                         : traced.withDeadlineAfter(options.timeoutNanos(), TimeUnit.NANOSECONDS));
+        requestBytes = request.length();
         connection = on;
         call = started;
         if (!on.add(this)) {
@@ -230,7 +237,16 @@ final class GrpcCall extends ClientCall.Listener<Bytes> implements Channel.Call 
         if (failure != null && failure.code() == StatusCode.UNAVAILABLE && !hasStream && !purpose.isEmpty()) {
             failure = new EtcdException(StatusCode.UNAVAILABLE, purpose + failure.getMessage());
         }
-        finish(failure, refused || !hasStream);
+        finish(failure, refused || !hasStream || rejectsSize(status, text));
+    }
+
+    /** A response that is too large, for this client or a proxy, has the same texts but another size. */
+    private boolean rejectsSize(Status status, String text) {
+        if (status.getCode() != Status.Code.RESOURCE_EXHAUSTED || !isUnary()) {
+            return false;
+        }
+        Matcher size = TOO_LARGE.matcher(text);
+        return size.lookingAt() && size.group(1).equals(Integer.toString(requestBytes));
     }
 
     private EtcdException failureOf(Status status) {

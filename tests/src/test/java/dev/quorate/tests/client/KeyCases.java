@@ -184,6 +184,18 @@ abstract class KeyCases extends QuorateCases {
     }
 
     @Test
+    void aWriteThatIsRejectedForItsSizeHasAKnownOutcome() {
+        for (int length : List.of(1_700_000, 3_000_000, 5_000_000)) {
+            String large = "x".repeat(length);
+            assertThatThrownBy(() -> store.put(key("a"), large)).isExactlyInstanceOf(QuorateException.class);
+            Txn txn = store.txn().then(Txn.put(key("a"), large));
+            assertThatThrownBy(() -> txn.commitOnce(key("receipt"), Duration.ofHours(1)))
+                    .isExactlyInstanceOf(QuorateException.class);
+        }
+        assertThat(store.list(prefix)).isEmpty();
+    }
+
+    @Test
     void storesBytesAndEmptyValues() {
         Bytes binary = Bytes.utf8(prefix).concat(Bytes.wrap(new byte[] {0, -1}));
         long revision = store.put(binary, binary);
