@@ -43,7 +43,7 @@ final class ClaimHold implements Hold {
 
     @Override
     public Compare guard() {
-        return claim.guard();
+        return context.absolute(claim.guard());
     }
 
     @Override

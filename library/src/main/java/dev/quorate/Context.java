@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
+import dev.quorate.api.model.Compare;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
@@ -63,6 +64,11 @@ final class Context {
     /** Returns a key with the prefix of the namespace. */
     Bytes storedKey(Bytes key) {
         return namespace.prefix().concat(key);
+    }
+
+    /** Returns a numeric condition of this namespace in the form that works in each namespace and client. */
+    Compare absolute(Compare condition) {
+        return new Namespace(Namespace.prefixOf(services)).absolute(condition);
     }
 
     /** Returns the log of some background work, such as {@code the view of}, with its whole key, prefix or name. */

@@ -44,7 +44,8 @@ public interface Hold extends AutoCloseable {
 
     /**
      * Returns a condition for {@link Txn#when} that is true only while the key of this hold exists, and so while no
-     * hold that it excludes can begin. Use it in the namespace of this hold; in any other it is false.
+     * hold that it excludes can begin. It works in each namespace and client of the cluster, also through
+     * {@link Quorate#services}.
      */
     Compare guard();
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
+import dev.quorate.namespace.Namespace;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
@@ -199,7 +200,10 @@ public final class Txn {
     }
 
     private TxnResponse checkConditions(Call call) {
-        TxnResponse response = call.read(() -> context.kv().txn(linearizable(request.compares())));
+        // The key of a guard may be outside the namespace, and so may the read that is added for it.
+        Namespace namespace = new Namespace(context.storedKey(Bytes.EMPTY));
+        TxnRequest check = linearizable(request.compares().stream().map(namespace::add).toList());
+        TxnResponse response = call.read(() -> context.client().store.services().kv().txn(check));
         return new TxnResponse(response.header(), response.succeeded(), List.of());
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.namespace;
 
+import dev.quorate.api.model.CompareTarget;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Kv;
@@ -39,6 +40,21 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.INTERNAL)
 public record Namespace(Bytes prefix) {
+    /** Value of an {@link #absolute} condition. A numeric comparison neither uses nor encodes its value. */
+    private static final Bytes ABSOLUTE = Bytes.utf8("quorate:absolute");
+
+    /** Returns the prefix that some services add to each key. */
+    public static Bytes prefixOf(Services services) {
+        return services instanceof NamespacedServices(Services all, Namespace namespace)
+                ? prefixOf(all).concat(namespace.prefix)
+                : Bytes.EMPTY;
+    }
+
+    /** Returns a numeric condition with this prefix, to which no namespace adds another one. */
+    public Compare absolute(Compare condition) {
+        return new Compare(condition.target(), condition.result(), add(condition.range()), condition.number(), ABSOLUTE);
+    }
+
     /** Returns the services in this namespace. */
     public Services of(Services all) {
         return prefix.isEmpty() ? all : new NamespacedServices(all, this);
@@ -129,10 +145,15 @@ public record Namespace(Bytes prefix) {
         return new DeleteRangeRequest(add(request.range()), request.prevKv());
     }
 
+    /** Adds the prefix to a condition, unless it is {@link #absolute}. */
+    public Compare add(Compare condition) {
+        return condition.target() != CompareTarget.VALUE && condition.value().equals(ABSOLUTE)
+                ? condition
+                : new Compare(condition.target(), condition.result(), add(condition.range()), condition.number(), condition.value());
+    }
+
     TxnRequest add(TxnRequest request) {
-        List<Compare> compares = request.compares().stream()
-                .map(each -> new Compare(each.target(), each.result(), add(each.range()), each.number(), each.value()))
-                .toList();
+        List<Compare> compares = request.compares().stream().map(this::add).toList();
         return new TxnRequest(compares, add(request.success()), add(request.failure()));
     }
 

@@ -350,12 +350,8 @@ public final class TestCluster implements AutoCloseable {
      * @throws IllegalArgumentException if the cluster does not have this hold
      */
     public synchronized void expire(Hold hold) {
-        Bytes name = hold.guard().range().key(); // without the prefix of a namespace
-        RangeRequest created = RangeRequest.builder(KeyRange.prefix(Bytes.EMPTY))
-                .createRevisions(hold.token(), hold.token())
-                .build();
-        KeyValue key = range(created).kvs().stream()
-                .filter(each -> each.key().toUtf8().endsWith(name.toUtf8()))
+        KeyValue key = range(RangeRequest.of(hold.guard().range().key())).kvs().stream()
+                .filter(each -> each.createRevision() == hold.token())
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(hold + " has ended already, or is of another store"));
         revoke(key.lease());

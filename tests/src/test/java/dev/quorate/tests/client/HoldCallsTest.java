@@ -69,10 +69,10 @@ class HoldCallsTest {
                 Hold hold = store.lock("m");
                 Bytes key = hold.guard().range().key();
                 if (reported % 2 == 0) {
-                    store.delete(key);
+                    client.delete(key);
                 } else {
                     // A read of the key would stay in the cache of a proxy, which a revocation does not clear.
-                    long lease = Long.parseUnsignedLong(key.toUtf8().substring("m/".length()), 16);
+                    long lease = Long.parseUnsignedLong(key.toUtf8().substring("app/m/".length()), 16);
                     store.services().leases().revoke(lease).join();
                 }
                 long began = System.nanoTime();

@@ -422,7 +422,7 @@ abstract class HoldCases extends QuorateCases {
             Quorate part = hasty.namespace(prefix);
             part.lead("other", "a", deaf);
             Hold abandoned = terms.take();
-            store.namespace(prefix).put(keyOf(abandoned), Bytes.utf8("overwritten"));
+            store.put(keyOf(abandoned), Bytes.utf8("overwritten"));
             first.close();
             part.close();
             assertThat(guardHolds(term)).isTrue();
