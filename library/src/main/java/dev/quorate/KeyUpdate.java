@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
+import java.util.function.BooleanSupplier;
+import java.util.concurrent.TimeoutException;
+import dev.quorate.recipe.WorkLog;
+import dev.quorate.api.error.StatusCode;
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.PutRequest;
@@ -33,16 +38,26 @@ final class KeyUpdate {
         }
     }
 
-    /** @param read returns the current entry, or the success of an earlier call with the same receipt */
+    /**
+     * Runs the loop.
+     *
+     * @param read returns the current entry, or the success of an earlier call with the same receipt
+     * @param giveUp stops the call, and returns whether a write of it may still take effect
+     */
     static Entry run(
-            Context context, Bytes key, Function<Optional<Entry>, Bytes> change, Supplier<Outcome> read, Swap swap) {
+            Context context, Bytes key, Function<Optional<Entry>, Bytes> change, Supplier<Outcome> read, Swap swap, BooleanSupplier giveUp) {
         Arguments.present(change, "function");
         context.requireOpen();
         try (UpdateTurns.Turn turn = context.client().updateTurns.begin(context.storedKey(Arguments.key(key)))) {
+            turn.await();
             Outcome outcome = read.get();
             while (!outcome.succeeded()) {
+                if (turn.await()) {
+                    outcome = read.get();
+                    continue;
+                }
                 List<KeyValue> current = outcome.current();
-                Bytes next = Arguments.present(change.apply(Entry.first(current)), "result of the function");
+                Bytes next = Arguments.present(turn.compute(() -> change.apply(Entry.first(current))), "result of the function");
                 KeyValue found = current.isEmpty() ? new KeyValue(key, 0, 0, 0, Bytes.EMPTY, 0) : current.get(0);
                 Attempt attempt = RegisteredKey.update(
                         context,
@@ -52,14 +67,20 @@ final class KeyUpdate {
                         done -> done.outcome.succeeded() && done.outcome.value().equals(next));
                 outcome = attempt.outcome;
                 if (outcome.succeeded() && !outcome.responses().isEmpty()) {
-                    turn.stored();
+                    turn.succeeded();
                     return attempt.stored(found);
-                } else if (!outcome.succeeded() && turn.await()) {
-                    outcome = read.get();
+                } else if (!outcome.succeeded()) {
+                    turn.lost();
                 }
             }
-            turn.stored();
+            turn.succeeded();
             return new Entry(key, outcome.value(), outcome.revision(), 0, 0, 0); // a receipt has no more
+        } catch (InterruptedException e) {
+            throw Context.interrupted(e, giveUp.getAsBoolean());
+        } catch (TimeoutException _) {
+            String text = "the update has given up because of contention: no update of " + WorkLog.quote(context.storedKey(key).toUtf8())
+                    + " by this client has succeeded within the time limit; try again, write the key less often, or take a lock";
+            throw context.failureInOutage(new EtcdException(StatusCode.ABORTED, text), giveUp.getAsBoolean());
         }
     }
 }

@@ -71,7 +71,7 @@ final class OnceCall implements AutoCloseable {
                 key,
                 change,
                 () -> await(() -> receipt.read(key, storedKey)),
-                (put, revision) -> await(() -> receipt.swap(put, revision, storedKey)));
+                (put, revision) -> await(() -> receipt.swap(put, revision, storedKey)), receipt::end);
     }
 
     private <T> T await(Supplier<CompletableFuture<T>> request) {

@@ -235,7 +235,7 @@ public interface Quorate extends AutoCloseable {
 
     /**
      * Replaces a value with one that is computed from it, atomically. If another write comes between, the function is
-     * called again with the new entry, as often as it takes. The change is never applied twice: after an
+     * called again with the new entry. The change is never applied twice: after an
      * {@link UnknownOutcomeException} it was applied once or not at all. To retry safely, {@linkplain #update(String,
      * String, Duration, Function) pass a receipt key}.
      *
@@ -245,8 +245,10 @@ public interface Quorate extends AutoCloseable {
      * Function)}.
      *
      * <p>After a conflict, the threads of this client take turns at the key, in the order of their arrival, but
-     * listeners first. They stop waiting when no turn has stored a value for a second. So the functions of several
-     * calls can still run at once.
+     * listeners first. A function that blocks loses its turn, so the functions of several calls can still run at once.
+     * A call that has lost a comparison or waits for its turn fails if none of this client's updates of the key has
+     * succeeded for the {@linkplain QuorateBuilder#timeLimit timeout}, counted from the call's start at the earliest.
+     * That failure {@linkplain QuorateException#mayPass may pass}.
      *
      * @param change gets the current entry, if any; runs on this thread, and may throw to leave the key as it is
      * @return the entry that was stored

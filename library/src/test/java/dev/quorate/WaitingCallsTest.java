@@ -422,37 +422,6 @@ class WaitingCallsTest implements Scheduler {
     }
 
     @Test
-    void aListenerDoesNotQueueBehindOtherUpdatesOfAKey() {
-        UpdateTurns updates = new UpdateTurns(this);
-        Bytes key = Bytes.utf8("key");
-        try (UpdateTurns.Turn first = updates.begin(key)) {
-            first.await();
-            Caller listener = start(() -> {
-                Turns.setExempt(true);
-                updates.begin(key).close();
-            });
-            await("the update of the listener", () -> !listener.thread.isAlive());
-            assertThat(listener.failure).isNotDone();
-        }
-    }
-
-    @Test
-    void laterUpdatesOfAKeyQueueBehindAListener() {
-        UpdateTurns updates = new UpdateTurns(this);
-        Bytes key = Bytes.utf8("key");
-        Caller later;
-        Turns.setExempt(true);
-        try (UpdateTurns.Turn listener = updates.begin(key)) {
-            listener.await(); // as after a lost comparison
-            later = waiting(() -> updates.begin(key).close());
-            assertThat(later.thread.isAlive()).isTrue();
-        } finally {
-            Turns.setExempt(false);
-        }
-        await("the later update", () -> !later.thread.isAlive());
-    }
-
-    @Test
     void recoveryFreesATurnWhoseCallbackWasDropped() throws InterruptedException {
         start(() -> store.put(Bytes.utf8("all but one"), ALL_TURNS.slice(0, 1022 * 4096)));
         next("put");

@@ -277,7 +277,7 @@ public final class LeasedStore implements Scheduler {
     }
 
     private PutResponse put(PutRequest put) {
-        if (!leases.contains(put.lease())) {
+        if (put.lease() != 0 && !leases.contains(put.lease())) {
             throw EtcdError.LEASE_NOT_FOUND.exception();
         }
         revision++;
