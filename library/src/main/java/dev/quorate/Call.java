@@ -45,13 +45,13 @@ final class Call {
      * @param operation what the request sends to the service that it is given
      * @throws UnknownOutcomeException if it has failed but may take effect
      */
-    <T> T write(RequestOp operation, Function<Kv, CompletableFuture<T>> request) {
+    <T> T write(RequestOp operation, Function<Kv, CompletableFuture<? extends T>> request) {
         T response = send(Turns.countOf(operation), true, request);
         context.client().cleanup.answered();
         return response;
     }
 
-    private <T> T send(int turns, boolean write, Function<Kv, CompletableFuture<T>> request) {
+    private <T> T send(int turns, boolean write, Function<Kv, CompletableFuture<? extends T>> request) {
         if (Thread.currentThread().isInterrupted()) {
             throw Context.failure(new InterruptedException("the thread is interrupted"), false);
         }
@@ -94,11 +94,11 @@ final class Call {
         patienceNanos -= before - nanosLeft();
     }
 
-    private <T> T attempt(boolean remote, boolean write, Function<Kv, CompletableFuture<T>> request)
+    private <T> T attempt(boolean remote, boolean write, Function<Kv, CompletableFuture<? extends T>> request)
             throws ExecutionException {
         // A remote request ends by itself, and only then is it known whether a write was sent.
         boolean endsByItself = remote && (write || !waited);
-        CompletableFuture<T> attempt =
+        CompletableFuture<? extends T> attempt =
                 request.apply(endsByItself && waited ? context.kvWithin(nanosLeft()) : context.kv());
         try {
             return endsByItself || attempt.isDone() ? Turns.await(attempt) : Turns.await(attempt, nanosLeft());

@@ -2,31 +2,41 @@
 package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.recipe.Claim;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 
 /** An acquired claim, as the user sees it. */
-final class ClaimHold implements Hold {
+final class ClaimHold implements Hold, OwnKeys.Owner {
     private final Claim claim;
     private final Context context;
     private final Client client;
     private final CompletionStage<Void> lost;
     private final CompletableFuture<Void> over;
+    private final CompletableFuture<Void> disowned = new CompletableFuture<>();
     private final AtomicBoolean closed = new AtomicBoolean();
 
+    /** Creates the hold of a key in a queue, which the client owns no longer than its lease. */
     ClaimHold(Claim claim, ClaimScope scope) {
+        this(claim, scope, claim.revoked());
+    }
+
+    /** Creates a hold whose key the client owns until the hold is closed, or until a stage completes. */
+    ClaimHold(Claim claim, ClaimScope scope, CompletionStage<Void> ownedUntil) {
         this.claim = claim;
         context = scope.context;
         client = context.client();
         over = claim.lost();
         lost = scope.forUser(over);
+        client.ownKeys.add(context.storedKey(claim.key().key()), this, disowned);
+        var _ = ownedUntil.whenComplete((_, _) -> disowned.complete(null));
     }
 
     /** Tells the holder to stop, as a loss does, unless it has closed this hold. Keeps the key. */
@@ -46,6 +56,30 @@ final class ClaimHold implements Hold {
         return context.absolute(claim.guard());
     }
 
+    /** Returns the guard, or a false condition once this is lost: the key may outlast that. */
+    Compare fence() {
+        return isHeld() ? guard() : context.absolute(Txn.revisionIs(claim.key().key(), -1));
+    }
+
+    /** Returns the failure of a write that the fence of one of these holds has prevented. */
+    static HoldLostException lossOfOne(List<ClaimHold> holds) {
+        if (holds.size() == 1 && holds.getFirst().isHeld()) {
+            holds.getFirst().claim.deleted();
+        }
+        String names = holds.stream().map(Object::toString).collect(Collectors.joining(" or "));
+        return new HoldLostException(names + " is lost, so nothing was written");
+    }
+
+    @Override
+    public long lease() {
+        return claim.key().lease();
+    }
+
+    @Override
+    public void awaitLeaseAfter(long ended, long deadlineNanos) {
+        throw lossOfOne(List.of(this)); // an overwritten key outlasts its lease
+    }
+
     @Override
     public boolean isHeld() {
         return claim.isHeld() && !over.isDone();
@@ -61,19 +95,10 @@ final class ClaimHold implements Hold {
         PutRequest put = claim.put(Arguments.present(value, "value"));
         if (closed.get()) {
             throw new IllegalStateException(this + " is closed");
-        } else if (isHeld()) {
-            try {
-                if (new Txn(context).when(guard()).then(put).commit().succeeded()) {
-                    return;
-                }
-            } catch (QuorateException e) {
-                if (!e.is(EtcdError.LEASE_NOT_FOUND)) { // an overwritten key outlasts its lease
-                    throw e;
-                }
-            }
-            claim.deleted();
+        } else if (!isHeld()
+                || !new Txn(context).when(guard()).then(put).commit().succeeded()) {
+            throw lossOfOne(List.of(this));
         }
-        throw new HoldLostException(this + " is lost, so its value is unchanged");
     }
 
     @Override
@@ -81,6 +106,7 @@ final class ClaimHold implements Hold {
         try {
             claim.expireAfter(TimeUnit.NANOSECONDS.convert(Arguments.positive(time, "maximum hold time")));
         } catch (IllegalArgumentException | NullPointerException e) {
+            disowned.complete(null);
             claim.release(); // a caller that has chained this call to its lock call has no hold to close
             throw e;
         }
@@ -92,6 +118,7 @@ final class ClaimHold implements Hold {
         if (closed.getAndSet(true)) {
             return;
         }
+        disowned.complete(null);
         if (claim.release()) {
             client.cleanup.await(claim.revoked(), client.limitNanos);
         }

@@ -73,7 +73,8 @@ final class ExpiringPut {
         context.requireOpen();
         Call call = new Call(context);
         ExpiringPut leased = new ExpiringPut(context, put, seconds, call::read);
-        PutResponse response = discardIfRejected(List.of(leased), () -> call.write(put, kv -> kv.put(leased.request)));
+        PutResponse response =
+                discardIfRejected(List.of(leased), () -> (PutResponse) KeyWrite.execute(context, call, leased.request));
         leased.applied(response.prevKv());
         return response.header().revision();
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
+import java.util.concurrent.CompletableFuture;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.recipe.Claim;
@@ -27,7 +28,7 @@ final class KeyClaiming {
             context.requireOpen();
             if (claim.isQueued()) {
                 var _ = claim.revoked().whenComplete((_, _) -> scope.close(0));
-                hold = new ClaimHold(claim, scope);
+                hold = new ClaimHold(claim, scope, new CompletableFuture<>()); // fences puts after its loss too
             }
             return Optional.ofNullable(hold);
         } catch (InterruptedException e) {

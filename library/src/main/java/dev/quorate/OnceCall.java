@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
+import java.util.List;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
@@ -46,7 +47,7 @@ final class OnceCall implements AutoCloseable {
         try {
             return write.apply(
                     grant -> await(() -> receipt.retry(grant).exceptionallyCompose(this::findEarlier)),
-                    txn -> responseOf(await(() -> receipt.commit(txn))));
+                    txn -> responseOf(write(txn, () -> receipt.commit(txn))));
         } catch (QuorateException e) {
             return responseOf(Optional.ofNullable(earlier).orElseThrow(() -> e));
         }
@@ -71,7 +72,19 @@ final class OnceCall implements AutoCloseable {
                 key,
                 change,
                 () -> await(() -> receipt.read(key, storedKey)),
-                (put, revision) -> await(() -> receipt.swap(put, revision, storedKey)), receipt::end);
+                (put, revision) -> write(new TxnRequest(List.of(), List.of(put), List.of()), () -> receipt.swap(put, revision, storedKey)), receipt::end);
+    }
+
+    /** @param txn has the user's operations of the request */
+    private Receipt.Outcome write(TxnRequest txn, Supplier<CompletableFuture<Receipt.Outcome>> request) {
+        return KeyWrite.run(context, txn, write -> {
+            receipt.writeThrough(sent -> write.txn(context.kv(), sent));
+            Receipt.Outcome outcome = await(request);
+            if (receipt.mayHaveWritten()) { // otherwise the receipt is that of an earlier call
+                write.executed(txn, responseOf(outcome));
+            }
+            return outcome;
+        });
     }
 
     private <T> T await(Supplier<CompletableFuture<T>> request) {
@@ -88,6 +101,7 @@ final class OnceCall implements AutoCloseable {
         } catch (InterruptedException e) {
             throw Context.interrupted(e, receipt.end());
         } catch (TimeoutException e) {
+            receipt.end();
             throw failure(context.timeout(false), lastFailure);
         } catch (QuorateException e) {
             if (e.is(EtcdError.NO_SPACE)) {
@@ -103,10 +117,10 @@ final class OnceCall implements AutoCloseable {
                 && Transients.mayPass(failure, context.client().store.remote());
     }
 
-    /** Ends the call. Even if the last attempt was rejected, an earlier one may have written. */
+    /** Even if the last attempt was rejected, an earlier one may have written. */
     private QuorateException failure(QuorateException last, String detail) {
         String text = last.getMessage() + detail;
-        return receipt.end()
+        return receipt.mayHaveWritten()
                 ? new UnknownOutcomeException(Context.IN_DOUBT + text, last.getCause())
                 : new QuorateException(text, last.getCause());
     }

@@ -150,8 +150,12 @@ public interface Quorate extends AutoCloseable {
     long count(Bytes prefix);
 
     /**
-     * Stores a value, and returns the revision of the change. The key loses its TTL, unless this client has
-     * {@linkplain #register(String, String) registered} it: then the registration gets the new value.
+     * Stores a value, and returns the revision of the change. The key loses its TTL.
+     *
+     * <p>A key that this client has {@linkplain #register(String, String) registered} or {@linkplain #tryClaim(String, String) holds} keeps its lease, and a registration adopts the value.
+     * That is true for each write of this client that has neither a TTL nor a lease, except through {@link #services}.
+     *
+     * @throws HoldLostException if this client has lost its claim of the key, and has not closed that yet. Any other write that would put the key throws this too, and changes nothing
      */
     default long put(String key, String value) {
         return put(Arguments.key(key), Arguments.utf8(value, "value"));
@@ -203,8 +207,7 @@ public interface Quorate extends AutoCloseable {
     long deletePrefix(Bytes prefix);
 
     /**
-     * Stores a value if the key has an expected one, and returns whether it had. The key then loses its TTL, which
-     * {@link #update(String, Function)} keeps.
+     * Stores a value if the key has an expected one, and returns whether it had. As with a {@linkplain #put(String, String) put}, the key then loses its TTL, which {@link #update(String, Function)} keeps.
      *
      * @param expected null if the key must not exist
      */
@@ -239,8 +242,7 @@ public interface Quorate extends AutoCloseable {
      * {@link UnknownOutcomeException} it was applied once or not at all. To retry safely, {@linkplain #update(String,
      * String, Duration, Function) pass a receipt key}.
      *
-     * <p>A key that this client has {@linkplain #register(String, String) registered} stays so, with the new value. Any
-     * other key keeps its lease too, so its TTL continues to run. A key that is missing or has expired, also during the
+     * <p>The key keeps its lease, so its TTL continues to run. A key that is missing or has expired, also during the
      * call, is created without a TTL; for keys that must expire, use {@link #updateKeepingTtl(String, Duration,
      * Function)}.
      *
@@ -495,8 +497,7 @@ public interface Quorate extends AutoCloseable {
      * Unlike a {@linkplain #register(String, String) registration}, a claim replaces nothing, and its loss is final.
      *
      * <p>Closing the hold deletes the key that this call has created, also if it was overwritten, but no later key of
-     * that name. Change the value with {@link Hold#publish(String)}, because a {@code put} makes the key outlast a
-     * crash of this process. Close the hold before the store, because a {@link #close} by another thread leaves the key
+     * that name. This client's {@linkplain #put(String, String) writes} keep the key's lease. Close the hold before the store, because a {@link #close} by another thread leaves the key
      * until its TTL has passed.
      *
      * @return empty if the key exists
@@ -576,8 +577,7 @@ public interface Quorate extends AutoCloseable {
      * or is deleted, the client writes it again, with growing pauses of up to 1.6 s and without end. The client does
      * not give the key up in an outage, however long that lasts.
      *
-     * <p>Only this call replaces an existing value, such as that of a crashed predecessor. If another client, a
-     * transaction, a {@code compareAndSet} or a put with a TTL overwrites the key, its value stays, also when this
+     * <p>Only this call replaces an existing value, such as that of a crashed predecessor. If another client or a put with a TTL overwrites the key, its value stays, also when this
      * registration is closed, and this one returns when the key is deleted. So of two registrations of one key the
      * later one is visible, and the earlier one stands by.
      *

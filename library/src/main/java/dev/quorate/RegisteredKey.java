@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
+import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.Compare;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A key that exists while its client lives. */
-final class RegisteredKey implements Registration {
+final class RegisteredKey implements Registration, OwnKeys.Owner {
     private final Context context;
     private final Bytes key;
     private final ClaimScope scope;
@@ -37,6 +38,7 @@ final class RegisteredKey implements Registration {
     private final List<CompletableFuture<Void>> followers = new CopyOnWriteArrayList<>(); // their ends
     private final Lock writing = new ReentrantLock();
     private volatile CompletableFuture<Bytes> value; // incomplete while a new one is written
+    private Bytes formerValue = Bytes.EMPTY; // guarded by "writing"
     private volatile long lease; // the latest; 0 before the first grant
     private volatile @Nullable Claim leased; // the claim of that lease
     private volatile boolean sentEarlier; // by a claim before it
@@ -71,7 +73,7 @@ final class RegisteredKey implements Registration {
         StandingClaim claim = scope.claims.register(context.services(), key, () -> started.value, started::onLease);
         try {
             context.await(claim.entered(), context.client().limitNanos);
-            started.list();
+            context.client().ownKeys.add(context.storedKey(key), started, started.over);
             scope.closeAfter(claim, started.over);
             return started;
         } catch (InterruptedException e) {
@@ -94,14 +96,11 @@ final class RegisteredKey implements Registration {
 
     private void onLease(Claim claim, long id) {
         sentEarlier = wasSent();
+        lease = id; // first, so that no thread sees this claim with an earlier lease
         leased = claim;
-        lease = id;
         CompletableFuture<Void> awaited = nextLease;
         nextLease = new CompletableFuture<>();
         awaited.complete(null);
-        context.client().registrations.put(id, this);
-        var _ = claim.revoked()
-                .whenComplete((done, failure) -> context.client().registrations.remove(id));
         var _ = claim.acquired().thenAccept(found -> {
             if (found.kvs().get(0).lease() == id) {
                 onWritten();
@@ -147,58 +146,31 @@ final class RegisteredKey implements Registration {
         }
     }
 
-    /** Returns the latest open registration of a key by this client, if any. */
-    static @Nullable RegisteredKey of(Context context, Bytes key) {
-        Map<Bytes, List<RegisteredKey>> all = context.client().registeredKeys;
-        List<RegisteredKey> same = all.isEmpty() ? null : all.get(context.storedKey(key));
-        return same == null ? null : same.getLast();
+    @Override
+    public long lease() {
+        return lease;
     }
 
-    private void list() {
-        Map<Bytes, List<RegisteredKey>> all = context.client().registeredKeys;
-        Bytes stored = context.storedKey(key);
-        all.merge(
-                stored,
-                List.of(this),
-                (earlier, own) -> Stream.concat(earlier.stream(), own.stream()).toList());
-        var _ = over.whenComplete((done, failure) -> all.computeIfPresent(
-                stored,
-                (_, same) -> same.size() == 1
-                        ? null
-                        : same.stream().filter(other -> other != this).toList()));
+    /** Returns whether the current claim has found the key with another lease. */
+    boolean standsBy() {
+        return standingBy.get() == lease;
     }
 
-    /** Stores a value with the registration's lease. Returns the revision. */
-    long put(Bytes next) {
-        Function<PutRequest, Long> commit =
-                put -> new Call(context).write(put, kv -> kv.put(put)).header().revision();
-        return write(next, () -> withLease(Txn.put(key, next), commit, _ -> true), _ -> true);
+    /** Called when a write of this client has stored the key with a lease of this registration. */
+    void storedWith(long id) {
+        if (standingBy.compareAndSet(id, 0)) {
+            onWritten();
+        }
     }
 
-    /** If the lease has ended, waits for the next one. The client renews no other lease, so the key would expire. */
-    private <T> T withLease(PutRequest put, Function<PutRequest, T> commit, Predicate<T> stored) {
-        long deadlineNanos = context.scheduler().nanos() + context.client().limitNanos;
-        while (true) {
-            CompletableFuture<Void> next = nextLease;
-            Claim claim = leased;
-            long id = lease;
-            try {
-                T result = commit.apply(put.withLease(id));
-                if (stored.test(result) && standingBy.compareAndSet(id, 0)) {
-                    onWritten();
-                }
-                return result;
-            } catch (QuorateException e) {
-                if (e instanceof UnknownOutcomeException || !e.is(EtcdError.LEASE_NOT_FOUND)) {
-                    throw e;
-                } else if (over.isDone()) { // a permanent key would outlast this process
-                    throw new QuorateException(
-                            "the registration of the key has ended during this call, so nothing was stored", null);
-                }
-            }
-            if (!next.isDone()) { // so the claim is that of the lease
-                Objects.requireNonNull(claim).deleted();
-            }
+    @Override
+    public void awaitLeaseAfter(long endedLease, long deadlineNanos) {
+        CompletableFuture<Void> next = nextLease;
+        Claim claim = Objects.requireNonNull(leased);
+        if (over.isDone()) { // a permanent key would outlast this process
+            throw new QuorateException("the registration of the key has ended during this call, so nothing was stored", null);
+        } else if (lease == endedLease) {
+            claim.deleted();
             try {
                 context.await(next.copy(), deadlineNanos - context.scheduler().nanos());
             } catch (InterruptedException e) {
@@ -206,28 +178,8 @@ final class RegisteredKey implements Registration {
             } catch (TimeoutException _) {
                 throw context.timeout(false);
             }
-            context.requireOpen();
         }
-    }
-
-    /** Commits the put of an update, which keeps the key's lease. A registration of this client adopts the value. */
-    static <T> T update(
-            Context context, KeyValue read, Bytes next, Function<PutRequest, T> commit, Predicate<T> stored) {
-        PutRequest put = Txn.put(read.key(), next);
-        RegisteredKey owner = context.client().registrations.get(read.lease());
-        if (owner == null || !owner.context.storedKey(owner.key).equals(context.storedKey(read.key()))) {
-            PutRequest keeping = new PutRequest(put.key(), next, 0, false, false, read.lease() != 0);
-            RegisteredKey waiting = of(context, read.key()); // its key is missing or overwritten
-            return waiting == null
-                    ? commit.apply(keeping)
-                    : waiting.write(
-                            next,
-                            () -> read.modRevision() == 0
-                                    ? waiting.withLease(put, commit, stored)
-                                    : commit.apply(keeping),
-                            stored);
-        }
-        return owner.write(next, () -> commit.apply(put.withLease(read.lease())), stored);
+        context.requireOpen();
     }
 
     @Override
@@ -237,40 +189,47 @@ final class RegisteredKey implements Registration {
         if (over.isDone()) {
             throw new IllegalStateException("the registration has ended");
         }
-        return write(next, () -> putIfOwn(next, lease), result -> true).succeeded();
-    }
-
-    private Txn.Result putIfOwn(Bytes next, long id) {
-        return new Txn(context)
-                .when(Compare.number(key, CompareTarget.LEASE, CompareResult.EQUAL, id))
-                .then(Txn.put(key, next).withLease(id))
-                .commit();
+        Bytes adopted = null;
+        beginWrite();
+        try {
+            long id = lease;
+            TxnRequest ifOwn = new TxnRequest(
+                    List.of(Compare.number(key, CompareTarget.LEASE, CompareResult.EQUAL, id)),
+                    List.of(Txn.put(key, next).withLease(id)),
+                    List.of());
+            boolean stored = new Call(context).write(ifOwn, kv -> kv.txn(ifOwn)).succeeded();
+            adopted = next;
+            return stored;
+        } catch (UnknownOutcomeException e) {
+            adopted = next;
+            throw e;
+        } finally {
+            endWrite(adopted);
+        }
     }
 
     /**
-     * Writes a new value. Meanwhile the claims wait for the outcome, so they write neither an outdated value nor one
-     * that the store has refused.
-     *
-     * @param counts whether the registration has the new value after a result
+     * Begins the write of a new value; {@link #endWrite} must follow. Meanwhile the claims wait for the outcome, so they
+     * write neither an outdated value nor one that the store has refused.
      */
-    private <T> T write(Bytes next, Supplier<T> commit, Predicate<T> counts) {
+    void beginWrite() {
+        CompletableFuture<Bytes> outcome = new CompletableFuture<>();
         try {
-            writing.lockInterruptibly();
+            if (!writing.tryLock()) {
+                writing.lockInterruptibly();
+            }
         } catch (InterruptedException e) {
             throw Context.interrupted(e, false);
         }
-        Bytes kept = value.join();
-        CompletableFuture<Bytes> outcome = new CompletableFuture<>();
+        formerValue = value.join();
         value = outcome;
+    }
+
+    /** @param adopted null to keep the former value */
+    void endWrite(@Nullable Bytes adopted) {
         try {
-            T result = commit.get();
-            kept = counts.test(result) ? next : kept;
-            return result;
-        } catch (UnknownOutcomeException e) {
-            kept = next;
-            throw e;
+            value.complete(adopted == null ? formerValue : adopted);
         } finally {
-            outcome.complete(kept);
             writing.unlock();
         }
     }

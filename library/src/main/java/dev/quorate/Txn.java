@@ -146,7 +146,7 @@ public final class Txn {
         if (onlyReads(request)) {
             return new Result(call.read(() -> context.kv().txn(request)));
         }
-        return new Result(write(call::read, leased -> call.write(leased, kv -> kv.txn(leased))));
+        return new Result(write(call::read, leased -> (TxnResponse) KeyWrite.execute(context, call, leased)));
     }
 
     /**

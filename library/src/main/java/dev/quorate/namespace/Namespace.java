@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.namespace;
 
-import dev.quorate.api.model.CompareTarget;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.Compare;
+import dev.quorate.api.model.CompareTarget;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.DeleteRangeResponse;
 import dev.quorate.api.model.EmptyOp;
@@ -52,7 +52,8 @@ public record Namespace(Bytes prefix) {
 
     /** Returns a numeric condition with this prefix, to which no namespace adds another one. */
     public Compare absolute(Compare condition) {
-        return new Compare(condition.target(), condition.result(), add(condition.range()), condition.number(), ABSOLUTE);
+        return new Compare(
+                condition.target(), condition.result(), add(condition.range()), condition.number(), ABSOLUTE);
     }
 
     /** Returns the services in this namespace. */
@@ -71,7 +72,7 @@ public record Namespace(Bytes prefix) {
     }
 
     /** Like {@code thenApply}, but cancelling the result cancels the call, and a failure is not wrapped. */
-    static <A, B> CompletableFuture<B> map(CompletableFuture<A> call, Function<A, B> change) {
+    public static <A, B> CompletableFuture<B> map(CompletableFuture<A> call, Function<A, B> change) {
         if (call.isDone() && !call.isCompletedExceptionally()) {
             return call.thenApply(change);
         }
@@ -149,7 +150,12 @@ public record Namespace(Bytes prefix) {
     public Compare add(Compare condition) {
         return condition.target() != CompareTarget.VALUE && condition.value().equals(ABSOLUTE)
                 ? condition
-                : new Compare(condition.target(), condition.result(), add(condition.range()), condition.number(), condition.value());
+                : new Compare(
+                        condition.target(),
+                        condition.result(),
+                        add(condition.range()),
+                        condition.number(),
+                        condition.value());
     }
 
     TxnRequest add(TxnRequest request) {

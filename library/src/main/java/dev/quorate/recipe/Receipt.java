@@ -70,6 +70,7 @@ public final class Receipt {
     private final Attempts attempts;
     private final AtomicInteger writes = new AtomicInteger(); // attempts that have written, or may do so
     private final AtomicBoolean ended = new AtomicBoolean();
+    private volatile Function<TxnRequest, CompletableFuture<TxnResponse>> writer;
     private volatile long lease; // 0 before the grant
 
     public Receipt(
@@ -85,6 +86,17 @@ public final class Receipt {
         this.ttlSeconds = ttlSeconds;
         this.retried = retried;
         attempts = new Attempts(scheduler, false, new WorkLog(scheduler, null));
+        writer = request -> services.kv().txn(request);
+    }
+
+    /** Sets how the attempts of the next writes are sent. */
+    public void writeThrough(Function<TxnRequest, CompletableFuture<TxnResponse>> sender) {
+        writer = sender;
+    }
+
+    /** Returns whether the attempts so far have written, or may do so. */
+    public boolean mayHaveWritten() {
+        return writes.get() > 0;
     }
 
     /** Executes a transaction. Both branches write the receipt, or a late attempt could take the other branch. */
@@ -128,7 +140,7 @@ public final class Receipt {
     public boolean end() {
         boolean first = !ended.getAndSet(true);
         attempts.cancel();
-        boolean written = writes.get() > 0;
+        boolean written = mayHaveWritten();
         if (first && !written && lease != 0) {
             var _ = services.leases().revoke(lease); // if this fails, the lease expires
         }
@@ -171,7 +183,7 @@ public final class Receipt {
         if (ended.get()) {
             return CompletableFuture.failedFuture(EtcdError.CONTEXT_CANCELED.exception());
         }
-        return attempts.track(services.kv().txn(request)).whenComplete((response, failure) -> {
+        return attempts.track(writer.apply(request)).whenComplete((response, failure) -> {
             boolean nothing = failure == null
                     ? !hasWritten(response)
                     : EtcdException.causeOf(failure) instanceof EtcdException known && !known.isOutcomeUnknown();

@@ -136,7 +136,7 @@ abstract class SharingCases extends QuorateCases {
             assertThatThrownBy(first::close).isInstanceOf(HoldLostException.class);
             assertThat(own.get("id/1").map(Entry::text)).contains("c");
             assertThat(second.token()).isGreaterThan(first.token());
-            own.put("id/1", "overwritten");
+            own.services().kv().put(Txn.put("id/1", "overwritten")).get();
         }
         assertThat(own.get("id/1")).isEmpty();
     }
