@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 final class Call {
     private final Context context;
     private final Turns.Place place;
+    private boolean begun;
 
     // Of the current request. One that is answered at once never reads the clock.
     private boolean timed;
@@ -52,9 +53,8 @@ final class Call {
     }
 
     private <T> T send(int turns, boolean write, Function<Kv, CompletableFuture<? extends T>> request) {
-        if (Thread.currentThread().isInterrupted()) {
-            throw Context.failure(new InterruptedException("the thread is interrupted"), false);
-        }
+        Context.requireNoInterrupt(begun);
+        begun = true;
         boolean remote = context.client().store.remote();
         timed = false;
         waited = false;

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
-import dev.quorate.api.model.Compare;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Services;
+import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.text.FailureText;
 import dev.quorate.namespace.Namespace;
@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,8 @@ final class Context {
     private final Kv kv;
     private final BooleanSupplier closure = this::isClosed;
     private final @Nullable Context parent;
-    private volatile boolean closed;
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile boolean closed; // after the wait for the tasks
     private volatile long closedNanos;
 
     Context(Client client) {
@@ -152,6 +154,14 @@ final class Context {
         return closed || (parent != null && parent.isClosed());
     }
 
+    boolean isClosing() {
+        return closing.get() || (parent != null && parent.isClosing());
+    }
+
+    boolean isWithin(Context outer) {
+        return this == outer || (parent != null && parent.isWithin(outer));
+    }
+
     void requireOpen() {
         if (isClosed()) {
             throw new IllegalStateException("the store is closed");
@@ -166,9 +176,17 @@ final class Context {
     }
 
     void close() {
-        closedNanos = scheduler().nanos();
-        closed = true;
-        client.close(parent == null);
+        if (!closing.getAndSet(true)) {
+            closedNanos = scheduler().nanos();
+            try {
+                client.stopTasks(this);
+            } finally {
+                closed = true;
+            }
+        }
+        if (closed) { // otherwise another thread still waits, possibly for this one
+            client.close(parent == null);
+        }
     }
 
     /**
@@ -212,6 +230,22 @@ final class Context {
     /** Called after an operation that may have taken keys from their leases. */
     void written(RequestOp operation) {
         client.keyLeases.written(namespace, operation);
+    }
+
+    /** An interrupt that has preceded a call, and so has kept it from beginning. */
+    static final class EarlierInterrupt extends InterruptedException {
+        private static final long serialVersionUID = 1L;
+
+        EarlierInterrupt() {
+            super("the thread was interrupted before the call");
+        }
+    }
+
+    /** @param begun whether the call has made a request before */
+    static void requireNoInterrupt(boolean begun) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw failure(begun ? new InterruptedException() : new EarlierInterrupt(), false);
+        }
     }
 
     /** Returns the exception of a method that does not declare the interrupt, and sets the flag again. */

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
-import java.util.concurrent.CompletableFuture;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.recipe.Claim;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
 /** One call of {@link Quorate#tryClaim}. */
@@ -14,9 +14,7 @@ final class KeyClaiming {
 
     /** After a failure, a key that may have been written is deleted. */
     static Optional<Hold> claim(Context context, Bytes key, Bytes value) {
-        if (Thread.currentThread().isInterrupted()) {
-            throw Context.interrupted(new InterruptedException(), false);
-        }
+        Context.requireNoInterrupt(false);
         ClaimScope scope = new ClaimScope(context, "the claim of", key);
         scope.begin();
         scope.place.limitWaits(context.client().limitNanos / 2);

@@ -11,7 +11,7 @@ public interface LeaderTask {
      * Leads for one term, on a thread of its own. It must return soon after an interrupt.
      *
      * @param hold the leadership; it is given up when this method ends, and need not be closed
-     * @throws Exception is logged, unless the thread was interrupted by a loss or a close
+     * @throws Exception is logged, unless a loss or a close has interrupted a wait, or a call that was in progress
      */
     void run(Hold hold) throws Exception;
 }

@@ -3,6 +3,7 @@ package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.recipe.Claim;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,7 +21,7 @@ final class Leadership implements Subscription, Tracked {
     private @Nullable Term term; // guarded by this, like the next field
     private boolean closing;
 
-    private record Term(Thread thread, CompletableFuture<Void> returned, ClaimHold hold) {}
+    private record Term(TaskThread task, ClaimHold hold) {}
 
     private Leadership(Context context, Bytes name, LeaderTask task) {
         this.name = name.toUtf8();
@@ -40,24 +41,20 @@ final class Leadership implements Subscription, Tracked {
     }
 
     private synchronized CompletionStage<Void> begin(Claim claim) {
-        CompletableFuture<Void> returned = new CompletableFuture<>();
         if (isClosing()) {
-            return returned;
+            return new CompletableFuture<>();
         }
         ClaimHold hold = new ClaimHold(claim, scope);
-        // This is a thread of a member or a connection, of which the task must inherit nothing.
-        Thread thread = new Thread(null, () -> run(hold, returned), "quorate-leader-" + name, 0, false);
-        thread.setDaemon(true);
-        thread.setContextClassLoader(loader);
-        Term next = new Term(thread, returned, hold);
+        Term next = new Term(new TaskThread("quorate-leader-" + name, loader, hold.guard(), () -> run(hold)), hold);
+        Thread thread = next.task.thread;
         var _ = claim.lost().thenRun(thread::interrupt);
         scope.user = thread;
         thread.start(); // last, so that no lack of memory leaves a task that cannot be stopped
         term = next;
-        return returned;
+        return next.task.returned;
     }
 
-    private void run(ClaimHold hold, CompletableFuture<Void> returned) {
+    private void run(ClaimHold hold) {
         try {
             if (hold.isHeld()) {
                 task.run(hold);
@@ -69,47 +66,29 @@ final class Leadership implements Subscription, Tracked {
         } catch (Exception e) {
             if (hold.isHeld() && !isClosing()) {
                 scope.log.warn("gives up the leadership, because its task has failed", e);
+            } else if (!TaskThread.isInterrupt(e)) {
+                scope.log.warn("has ended a term, but its task has failed while it stopped", e);
             }
         } finally {
             hold.dismiss(); // for work that the task has left running
             scope.user = null;
-            returned.complete(null);
         }
     }
 
     private synchronized boolean isClosing() {
-        return closing || scope.context.isClosed();
+        return closing || scope.context.isClosing();
     }
 
     /** Returns the latest term, unless its own task asks. */
     private synchronized @Nullable Term termOfOtherThread() {
-        return term == null || term.thread.equals(Thread.currentThread()) ? null : term;
+        return term == null || term.task.thread.equals(Thread.currentThread()) ? null : term;
     }
 
     @Override
-    public void stopUserCode() {
-        Term last;
-        synchronized (this) {
-            last = closing ? null : termOfOtherThread();
-            closing = true;
-        }
-        if (last != null) {
-            last.thread.interrupt();
-        }
-    }
-
-    @Override
-    public void awaitUserCode() {
-        // The other half of the time is for the revocations.
-        awaitTask(scope.context.closingNanosLeft() - scope.context.client().limitNanos / 2);
-    }
-
-    /** Lets the task return while the leadership still holds, so that the next leader does not overlap with it. */
-    private void awaitTask(long waitNanos) {
+    public synchronized List<TaskThread> lastTasks() {
+        closing = true;
         Term last = termOfOtherThread();
-        if (last != null) {
-            ClaimScope.await(last.returned, waitNanos);
-        }
+        return last == null ? List.of() : List.of(last.task);
     }
 
     @Override
@@ -117,18 +96,18 @@ final class Leadership implements Subscription, Tracked {
         return ended;
     }
 
+    /** Lets the task return while the leadership still holds, so that the next leader does not overlap with it. */
     @Override
     public void close() {
         if (!over.isDone()) {
-            stopUserCode();
-            awaitTask(scope.context.client().limitNanos);
+            TaskThread.stop(lastTasks(), scope.context.scheduler(), scope.context.client().limitNanos);
             Term last = termOfOtherThread();
-            if (last == null || last.returned.isDone()) {
+            if (last == null || last.task.returned.isDone()) {
                 scope.closeAndWait();
             } else {
                 scope.log.warn("is closed, but keeps the leadership until its task has returned");
                 last.hold.dismiss(); // the task may have swallowed the interrupt
-                var _ = last.returned.thenRun(() -> scope.close(0));
+                var _ = last.task.returned.thenRun(() -> scope.close(0));
             }
         }
     }

@@ -47,7 +47,7 @@ final class Locking {
     static Optional<Hold> lock(Context context, Bytes name, Role role, long waitNanos) throws InterruptedException {
         Arguments.notEmpty(name, "name");
         if (Thread.interrupted()) {
-            throw new InterruptedException();
+            throw new Context.EarlierInterrupt();
         }
         long startNanos = context.scheduler().nanos();
         while (true) {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
-import java.util.List;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
@@ -13,6 +12,7 @@ import dev.quorate.recipe.Receipt;
 import dev.quorate.recipe.Transients;
 import dev.quorate.recipe.Turns;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -31,6 +31,7 @@ final class OnceCall implements AutoCloseable {
 
     OnceCall(Context context, Bytes receiptKey, Duration ttl) {
         context.requireOpen();
+        Context.requireNoInterrupt(false);
         this.context = context;
         place = context.place();
         receipt = new Receipt(
@@ -72,7 +73,10 @@ final class OnceCall implements AutoCloseable {
                 key,
                 change,
                 () -> await(() -> receipt.read(key, storedKey)),
-                (put, revision) -> write(new TxnRequest(List.of(), List.of(put), List.of()), () -> receipt.swap(put, revision, storedKey)), receipt::end);
+                (put, revision) -> write(
+                        new TxnRequest(List.of(), List.of(put), List.of()),
+                        () -> receipt.swap(put, revision, storedKey)),
+                receipt::end);
     }
 
     /** @param txn has the user's operations of the request */

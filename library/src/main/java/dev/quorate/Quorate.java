@@ -152,10 +152,12 @@ public interface Quorate extends AutoCloseable {
     /**
      * Stores a value, and returns the revision of the change. The key loses its TTL.
      *
-     * <p>A key that this client has {@linkplain #register(String, String) registered} or {@linkplain #tryClaim(String, String) holds} keeps its lease, and a registration adopts the value.
-     * That is true for each write of this client that has neither a TTL nor a lease, except through {@link #services}.
+     * <p>A key that this client has {@linkplain #register(String, String) registered} or {@linkplain #tryClaim(String,
+     * String) holds} keeps its lease, and a registration adopts the value. That is true for each write of this client
+     * that has neither a TTL nor a lease, except through {@link #services}.
      *
-     * @throws HoldLostException if this client has lost its claim of the key, and has not closed that yet. Any other write that would put the key throws this too, and changes nothing
+     * @throws HoldLostException if this client has lost its claim of the key, and has not closed that yet. Any other
+     *     write that would put the key throws this too, and changes nothing
      */
     default long put(String key, String value) {
         return put(Arguments.key(key), Arguments.utf8(value, "value"));
@@ -207,7 +209,8 @@ public interface Quorate extends AutoCloseable {
     long deletePrefix(Bytes prefix);
 
     /**
-     * Stores a value if the key has an expected one, and returns whether it had. As with a {@linkplain #put(String, String) put}, the key then loses its TTL, which {@link #update(String, Function)} keeps.
+     * Stores a value if the key has an expected one, and returns whether it had. As with a {@linkplain #put(String,
+     * String) put}, the key then loses its TTL, which {@link #update(String, Function)} keeps.
      *
      * @param expected null if the key must not exist
      */
@@ -238,9 +241,9 @@ public interface Quorate extends AutoCloseable {
 
     /**
      * Replaces a value with one that is computed from it, atomically. If another write comes between, the function is
-     * called again with the new entry. The change is never applied twice: after an
-     * {@link UnknownOutcomeException} it was applied once or not at all. To retry safely, {@linkplain #update(String,
-     * String, Duration, Function) pass a receipt key}.
+     * called again with the new entry. The change is never applied twice: after an {@link UnknownOutcomeException} it
+     * was applied once or not at all. To retry safely, {@linkplain #update(String, String, Duration, Function) pass a
+     * receipt key}.
      *
      * <p>The key keeps its lease, so its TTL continues to run. A key that is missing or has expired, also during the
      * call, is created without a TTL; for keys that must expire, use {@link #updateKeepingTtl(String, Duration,
@@ -497,8 +500,8 @@ public interface Quorate extends AutoCloseable {
      * Unlike a {@linkplain #register(String, String) registration}, a claim replaces nothing, and its loss is final.
      *
      * <p>Closing the hold deletes the key that this call has created, also if it was overwritten, but no later key of
-     * that name. This client's {@linkplain #put(String, String) writes} keep the key's lease. Close the hold before the store, because a {@link #close} by another thread leaves the key
-     * until its TTL has passed.
+     * that name. This client's {@linkplain #put(String, String) writes} keep the key's lease. Close the hold before the
+     * store, because a {@link #close} by another thread leaves the key until its TTL has passed.
      *
      * @return empty if the key exists
      * @throws UnknownOutcomeException if the key may have been written; the client deletes it as soon as it can, and
@@ -534,9 +537,12 @@ public interface Quorate extends AutoCloseable {
      * and after a short pause, so it never runs twice at a time.
      *
      * <p>Closing interrupts the task, and gives up the leadership when the task has ended. It waits for that for the
-     * time limit at most. A task that still runs then sees its hold as lost, but no successor begins before it has
-     * returned. {@link Subscription#ended} fails if the store refuses the first campaign, or if an embedded member
-     * stops.
+     * time limit at most. For the first half of that wait, or of the wait of {@link #close}, the interrupt aborts no
+     * write that has the task's {@linkplain Hold#guard guard}, and the thread's flag is set again after it. So the task
+     * can save its progress.
+     *
+     * <p>A task that still runs after that wait sees its hold as lost, but no successor begins before it has returned.
+     * {@link Subscription#ended} fails if the store refuses the first campaign, or if an embedded member stops.
      *
      * @param value shown to observers of the election, such as the address of this process
      */
@@ -577,9 +583,9 @@ public interface Quorate extends AutoCloseable {
      * or is deleted, the client writes it again, with growing pauses of up to 1.6 s and without end. The client does
      * not give the key up in an outage, however long that lasts.
      *
-     * <p>Only this call replaces an existing value, such as that of a crashed predecessor. If another client or a put with a TTL overwrites the key, its value stays, also when this
-     * registration is closed, and this one returns when the key is deleted. So of two registrations of one key the
-     * later one is visible, and the earlier one stands by.
+     * <p>Only this call replaces an existing value, such as that of a crashed predecessor. If another client or a put
+     * with a TTL overwrites the key, its value stays, also when this registration is closed, and this one returns when
+     * the key is deleted. So of two registrations of one key the later one is visible, and the earlier one stands by.
      *
      * @throws QuorateException if the key is refused or not written within the time limit; nothing stays registered
      */
@@ -637,9 +643,10 @@ public interface Quorate extends AutoCloseable {
     /**
      * Ends all subscriptions and waiters, gives up all holds and registrations, and then closes the connections, or
      * stops the member if the URL has started it. Leader tasks are interrupted first, and get half of the time limit to
-     * return while all holds are still valid. The key of a task that still runs then, or of an open hold that another
-     * thread has acquired, stays until its TTL has passed, so that no successor overlaps with that work. An unavailable
-     * store delays this {@linkplain Hold#close only briefly}. Later calls throw {@link IllegalStateException}.
+     * return while all holds are still valid and all calls are still accepted. The key of a task that still runs then,
+     * or of an open hold that another thread has acquired, stays until its TTL has passed, so that no successor
+     * overlaps with that work. An unavailable store delays this {@linkplain Hold#close only briefly}. Later calls throw
+     * {@link IllegalStateException}.
      *
      * <p>A listener can still be running when this returns. An embedded member that serves HTTP, to clients or to
      * peers, keeps the JVM from exiting until it is closed.

@@ -1,19 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
-import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
 import dev.quorate.api.model.CompareTarget;
-import dev.quorate.api.model.KeyValue;
-import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.TxnRequest;
 import dev.quorate.recipe.Claim;
 import dev.quorate.recipe.StandingClaim;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,10 +18,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A key that exists while its client lives. */
@@ -63,9 +55,7 @@ final class RegisteredKey implements Registration, OwnKeys.Owner {
 
     /** Returns when the key is written. After a failure, a key that may have been written is deleted. */
     static Registration start(Context context, Bytes key, Bytes value) {
-        if (Thread.currentThread().isInterrupted()) {
-            throw Context.interrupted(new InterruptedException(), false);
-        }
+        Context.requireNoInterrupt(false);
         RegisteredKey started = new RegisteredKey(context, key, value);
         ClaimScope scope = started.scope;
         scope.begin();
@@ -168,7 +158,8 @@ final class RegisteredKey implements Registration, OwnKeys.Owner {
         CompletableFuture<Void> next = nextLease;
         Claim claim = Objects.requireNonNull(leased);
         if (over.isDone()) { // a permanent key would outlast this process
-            throw new QuorateException("the registration of the key has ended during this call, so nothing was stored", null);
+            throw new QuorateException(
+                    "the registration of the key has ended during this call, so nothing was stored", null);
         } else if (lease == endedLease) {
             claim.deleted();
             try {
@@ -209,8 +200,8 @@ final class RegisteredKey implements Registration, OwnKeys.Owner {
     }
 
     /**
-     * Begins the write of a new value; {@link #endWrite} must follow. Meanwhile the claims wait for the outcome, so they
-     * write neither an outdated value nor one that the store has refused.
+     * Begins the write of a new value; {@link #endWrite} must follow. Meanwhile the claims wait for the outcome, so
+     * they write neither an outdated value nor one that the store has refused.
      */
     void beginWrite() {
         CompletableFuture<Bytes> outcome = new CompletableFuture<>();

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate;
 
-import dev.quorate.namespace.Namespace;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.CompareResult;
@@ -16,6 +15,7 @@ import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.ResponseOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
+import dev.quorate.namespace.Namespace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,7 +146,8 @@ public final class Txn {
         if (onlyReads(request)) {
             return new Result(call.read(() -> context.kv().txn(request)));
         }
-        return new Result(write(call::read, leased -> (TxnResponse) KeyWrite.execute(context, call, leased)));
+        return new Result(TaskThread.write(
+                request, () -> write(call::read, leased -> (TxnResponse) KeyWrite.execute(context, call, leased))));
     }
 
     /**
@@ -187,10 +188,12 @@ public final class Txn {
             throw new IllegalArgumentException(
                     "commitOnce returns no values, but the transaction has a read; read before or after the call");
         }
-        try (OnceCall call = new OnceCall(context, receipt, receiptTtl)) {
-            TxnResponse response = call.commit(this::write);
-            return new Outcome(response.succeeded(), response.header().revision());
-        }
+        return TaskThread.write(request, () -> {
+            try (OnceCall call = new OnceCall(context, receipt, receiptTtl)) {
+                TxnResponse response = call.commit(this::write);
+                return new Outcome(response.succeeded(), response.header().revision());
+            }
+        });
     }
 
     private TxnResponse write(ExpiringPut.Grants grants, Function<TxnRequest, TxnResponse> send) {
@@ -202,8 +205,10 @@ public final class Txn {
     private TxnResponse checkConditions(Call call) {
         // The key of a guard may be outside the namespace, and so may the read that is added for it.
         Namespace namespace = new Namespace(context.storedKey(Bytes.EMPTY));
-        TxnRequest check = linearizable(request.compares().stream().map(namespace::add).toList());
-        TxnResponse response = call.read(() -> context.client().store.services().kv().txn(check));
+        TxnRequest check =
+                linearizable(request.compares().stream().map(namespace::add).toList());
+        TxnResponse response =
+                call.read(() -> context.client().store.services().kv().txn(check));
         return new TxnResponse(response.header(), response.succeeded(), List.of());
     }
 

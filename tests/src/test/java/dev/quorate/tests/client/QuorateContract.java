@@ -79,6 +79,20 @@ abstract class QuorateContract {
     }
 
     @Nested
+    class OwnKeys extends OwnKeyCases {
+        OwnKeys() {
+            super(QuorateContract.this);
+        }
+    }
+
+    @Nested
+    class Stops extends StopCases {
+        Stops() {
+            super(QuorateContract.this);
+        }
+    }
+
+    @Nested
     class Exclusion extends ExclusionCases {
         Exclusion() {
             super(QuorateContract.this);
