@@ -53,7 +53,7 @@ final class Candidacy {
                 throw EtcdError.CONTEXT_CANCELED.exception();
             }
         } catch (EtcdException e) {
-            release().exceptionally(failure -> null).join();
+            leave();
             throw Claim.isExpiry(e)
                     ? new ExitException(ExitException.FAILED, EtcdError.MUTEX_SESSION_EXPIRED.text())
                     : e;
@@ -80,6 +80,7 @@ final class Candidacy {
             throw new ExitException(ExitException.FAILED, "interrupted");
         }
         if (!signal.isDone()) {
+            leave();
             throw new ExitException(ExitException.FAILED, expiry);
         }
         resign();
@@ -94,6 +95,11 @@ final class Candidacy {
                     ? refusal
                     : EtcdError.CONTEXT_DEADLINE_EXCEEDED.exception();
         }
+    }
+
+    /** Tries to delete the key before the command fails. One that was overwritten would never expire. */
+    void leave() {
+        release().exceptionally(failure -> null).join();
     }
 
     private CompletableFuture<Void> release() {

@@ -77,6 +77,7 @@ final class LockCommand {
             if (lock.lost().isDone()) {
                 if (stops) {
                     ChildProcess.stop(program, graceMillis);
+                    lock.leave();
                     throw new ExitException(ExitException.FAILED, "stopped the program: " + LOST);
                 }
                 console.err()

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The shortest form of a command loses and exposes nothing. */
 @Tag("slow")
@@ -147,5 +149,20 @@ class SafeCommandsTest extends EmbeddedNodes {
             orphan.destroyForcibly();
             child.destroyForcibly();
         }
+    }
+
+    /** The key would block etcd's own clients for ever. */
+    @ParameterizedTest
+    @EnabledOnOs(OS.LINUX)
+    @ValueSource(strings = {"quoratectl lock job", "quoratectl lock job -- sleep 110", "quoratectl elect job a"})
+    void aCommandWhoseKeyIsOverwrittenFailsAndDeletesIt(String command) {
+        CompletableFuture<Program> holder =
+                CompletableFuture.supplyAsync(() -> run(command, ""), task -> new Thread(task).start());
+        String list = "quoratectl get --prefix --keys-only job/";
+        Conditions.await("the key", () -> !run(list, "").out().isBlank());
+        succeeds("quoratectl put " + run(list, "").out().strip() + " overwritten");
+
+        assertThat(holder.join().exitCode()).isOne();
+        assertThat(run(list, "").out()).isBlank();
     }
 }
