@@ -23,8 +23,8 @@ import org.apiguardian.api.API;
  * or its lease revoked, after its {@linkplain #expireAfter maximum hold time}, or when its client is closed. A lost
  * connection alone is no loss. A loss is final.
  *
- * <p>A lock, a permit or a leadership is also lost when a put takes its key from its lease. The key then excludes other
- * holders until the hold is closed or the TTL has passed, and the client deletes it.
+ * <p>A lock, a permit or a leadership is also lost when a put takes its key from its lease. Its guard is then false,
+ * but the key excludes other holders until the hold is closed or the TTL has passed, and the client deletes it.
  *
  * <p>A pause can come between any check and the action that follows it. So protect writes to this store with
  * {@link #guard}, and writes to other systems with {@link #token}.

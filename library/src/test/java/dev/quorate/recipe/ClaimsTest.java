@@ -255,6 +255,38 @@ class ClaimsTest {
         assertThat(store.isIdle()).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"deletion", "overwrite", "maximum hold time"})
+    void aFullHeapEndsAWaiterButAHolderRenewsAndWatchesAgain(String loss) {
+        Claim holder = lock();
+        holder.expireAfter(61_000_000_000L);
+        Claim waiter = lock();
+        store.pass(100);
+        store.fillHeap();
+        assertFails(waiter.acquired(), EtcdError.MUTEX_SESSION_EXPIRED);
+        store.pass(60_000);
+        assertThat(holder.isHeld()).isTrue();
+        assertThat(store.keys.values()).containsExactly(holder.key());
+
+        switch (loss) {
+            case "deletion" -> store.delete(holder.key().key());
+            case "overwrite" -> store.overwrite(holder.key().key());
+            default -> store.pass(900);
+        }
+        assertThat(holder.lost()).isCompleted();
+    }
+
+    @Test
+    void aReleaseThatAFullHeapHasDroppedIsSentAgain() {
+        Claim claim = lock();
+        var _ = store.delayNext("revoke");
+        claim.release();
+        store.fillHeap();
+        assertThat(claim.revoked()).isCompleted();
+        assertThat(claim.wasLost()).isFalse();
+        assertThat(store.keys).isEmpty();
+    }
+
     @Test
     void theStopOfARemoteMemberDoesNot() {
         store.refuseNext("txn", EtcdError.STOPPED);

@@ -50,6 +50,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -96,6 +97,7 @@ public final class LeasedStore implements Scheduler {
     private final List<Watcher> watchers = new ArrayList<>();
     private final Map<String, Queue<Script>> scripts = new HashMap<>();
     private final List<Timer> timers = new ArrayList<>();
+    private final List<Runnable> recoveries = new ArrayList<>();
     private long now;
 
     private record Timer(long dueNanos, Runnable task, CompletableFuture<Void> handle) {}
@@ -346,6 +348,19 @@ public final class LeasedStore implements Scheduler {
         timers.add(timer);
         timers.sort(Comparator.comparingLong(Timer::dueNanos));
         return timer.handle;
+    }
+
+    @Override
+    public void afterFullHeap(Runnable task, CompletionStage<?> until) {
+        recoveries.add(task);
+        var _ = until.whenComplete((_, _) -> recoveries.remove(task));
+    }
+
+    /** Drops all timers and watchers, as a full heap may, and then recovers. */
+    void fillHeap() {
+        timers.clear();
+        watchers.clear();
+        List.copyOf(recoveries).forEach(Runnable::run);
     }
 
     CompletableFuture<Void> after(long millis) {
