@@ -2,7 +2,6 @@
 package dev.quorate.recipe;
 
 import dev.quorate.api.bytes.Bytes;
-import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Leases;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.KeyRange;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import org.apiguardian.api.API;
@@ -98,16 +98,22 @@ public record Participants(Bytes name) {
 
     /** Answers a {@link #request} as if the store had only participants. */
     public CompletableFuture<RangeResponse> read(Services services, RangeRequest request) {
-        return services.kv().range(request).thenCompose(page -> complete(services, request, page));
+        return services.kv()
+                .range(request)
+                .thenCompose(page -> complete(services.leases(), services.kv()::range, request, page));
     }
 
     /** Like {@link #read}, from the store's response. It reads more only if other keys may have displaced some. */
-    CompletableFuture<RangeResponse> complete(Services services, RangeRequest request, RangeResponse page) {
+    CompletableFuture<RangeResponse> complete(
+            Leases leases,
+            Function<RangeRequest, CompletableFuture<RangeResponse>> read,
+            RangeRequest request,
+            RangeResponse page) {
         if (page.kvs().stream().allMatch(this::hasItsLease)) {
             return CompletableFuture.completedFuture(page);
         }
         CompletableFuture<List<KeyValue>> all = page.more()
-                ? scan(services.kv(), page.header().revision())
+                ? scan(read, page.header().revision())
                 : CompletableFuture.completedFuture(
                         page.kvs().stream().filter(this::mayInclude).toList());
         Comparator<KeyValue> byAge = Comparator.comparingLong(KeyValue::createRevision);
@@ -116,24 +122,29 @@ public record Participants(Bytes name) {
                                 request.maxCreateRevision() == 0 || key.createRevision() <= request.maxCreateRevision())
                         .sorted(request.sortOrder() == SortOrder.DESCEND ? byAge.reversed() : byAge)
                         .toList())
-                .thenCompose(keys -> select(services.leases(), keys, request.limit()))
+                .thenCompose(keys -> select(leases, keys, request.limit()))
                 .thenApply(keys -> new RangeResponse(page.header(), KeyValues.of(keys), false, keys.size()));
     }
 
     /** Reads in the order of the keys, because any number of them can share a create revision. */
-    private CompletableFuture<List<KeyValue>> scan(Kv kv, long revision) {
+    private CompletableFuture<List<KeyValue>> scan(
+            Function<RangeRequest, CompletableFuture<RangeResponse>> read, long revision) {
         CompletableFuture<List<KeyValue>> result = new CompletableFuture<>();
         RangeRequest first = RangeRequest.builder(range())
                 .revision(revision)
                 .limit(PageSizes.FIRST_KEYS)
                 .build();
-        scan(kv, first, new ArrayList<>(), new Steps(result::completeExceptionally), result);
+        scan(read, first, new ArrayList<>(), new Steps(result::completeExceptionally), result);
         return result;
     }
 
     private void scan(
-            Kv kv, RangeRequest request, List<KeyValue> found, Steps steps, CompletableFuture<List<KeyValue>> result) {
-        steps.when(kv.range(request), (page, failure) -> {
+            Function<RangeRequest, CompletableFuture<RangeResponse>> read,
+            RangeRequest request,
+            List<KeyValue> found,
+            Steps steps,
+            CompletableFuture<List<KeyValue>> result) {
+        steps.when(read.apply(request), (page, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
                 return;
@@ -145,7 +156,7 @@ public record Participants(Bytes name) {
                         .revision(request.revision())
                         .limit(PageSizes.after(page.kvs(), 0))
                         .build();
-                scan(kv, next, found, steps, result);
+                scan(read, next, found, steps, result);
             } else {
                 result.complete(found);
             }

@@ -179,7 +179,7 @@ final class SharedQueue {
 
         /** Returns the participants of the {@link #tail}, or none if that needs a further read which fails. */
         CompletableFuture<QueueWindow.Page> pageOf(RangeRequest tail, RangeResponse found) {
-            return Attempts.start(() -> participants.complete(services, tail, found))
+            return Attempts.start(() -> participants.complete(services.leases(), SharedQueue.this::range, tail, found))
                     .handle((all, failure) ->
                             failure == null ? new QueueWindow.Page(tail, all) : QueueWindow.Page.NONE);
         }
@@ -426,10 +426,13 @@ final class SharedQueue {
         }
     }
 
+    private CompletableFuture<RangeResponse> range(RangeRequest request) {
+        return work.track(turns.read(() -> services.kv().range(request)));
+    }
+
     private void send(Read read, RangeRequest request) {
-        CompletableFuture<RangeResponse> response =
-                work.repeat(() -> work.track(turns.read(() -> services.kv().range(request)))
-                        .thenCompose(page -> participants.complete(services, request, page)));
+        CompletableFuture<RangeResponse> response = work.repeat(() -> range(request)
+                .thenCompose(page -> participants.complete(services.leases(), this::range, request, page)));
         steps.when(response, (found, failure) -> {
             if (reading != read) {
                 return;
