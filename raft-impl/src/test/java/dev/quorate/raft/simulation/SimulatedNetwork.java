@@ -53,6 +53,8 @@ public final class SimulatedNetwork {
     private int repeatPercent;
     private boolean reorders;
     private final List<Flight> heldChanges = new ArrayList<>();
+    private final List<Flight> parked = new ArrayList<>();
+    private boolean parks;
     private boolean holdsChanges;
     private boolean delays;
     private long mails;
@@ -196,6 +198,18 @@ public final class SimulatedNetwork {
         return !heldChanges.isEmpty() && flights.add(heldChanges.remove(0));
     }
 
+    /** Sets messages aside when they reach a paused member, so that the network can become empty. */
+    public void parkMessagesToPausedMembers() {
+        parks = true;
+    }
+
+    /** Stops setting messages aside, and sends those that were. */
+    public void unpark() {
+        parks = false;
+        flights.addAll(0, parked);
+        parked.clear();
+    }
+
     private void add(Flight flight) {
         if (holdsChanges
                 && flight instanceof Mail mail
@@ -239,7 +253,9 @@ public final class SimulatedNetwork {
         Flight flight = flights.remove(next());
         SimulatedHost target = members.get(flight.to());
         if (target != null && target.isPaused()) {
-            if (flight instanceof Mail mail && mail.state() == null) {
+            if (parks) {
+                parked.add(flight);
+            } else if (flight instanceof Mail mail && mail.state() == null) {
                 add(flight);
             } else {
                 flights.add(flight);

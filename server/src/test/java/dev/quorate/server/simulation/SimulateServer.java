@@ -26,6 +26,10 @@ public final class SimulateServer {
         if (profile.equals("space")) {
             return new SpaceSimulation(seed).run(events);
         }
+        if (profile.equals("crowd")) {
+            CrowdSimulation.Kind[] kinds = CrowdSimulation.Kind.values();
+            return CrowdSimulation.run(seed, kinds[Math.floorMod(seed, kinds.length)]);
+        }
         if (profile.equals("overlap")) {
             try (OverlappingChanges changes = new OverlappingChanges(seed)) {
                 return changes.run(events);

@@ -44,6 +44,7 @@ final class SimulatedChannel implements Channel {
     private long responsesHeldUntilNanos;
     private int lateWritesLeft;
     private int lostResponsesLeft;
+    private boolean faultsCombinedCalls = true;
     private boolean closed;
 
     SimulatedChannel(ServerWorld world, ClientProcess client, ServerMember member, Tally<RecipeEvent> tally) {
@@ -51,6 +52,15 @@ final class SimulatedChannel implements Channel {
         this.world = world;
         this.client = client;
         this.member = member;
+    }
+
+    ServerMember member() {
+        return member;
+    }
+
+    /** Turns off the random faults of the calls that combine a release or several grants. */
+    void serveCombinedCallsReliably() {
+        faultsCombinedCalls = false;
     }
 
     /** Holds back the messages of each direction for a time. Zero ends that. */
@@ -304,7 +314,8 @@ final class SimulatedChannel implements Channel {
         }
 
         private void serve(Bytes request) {
-            if ((method.equals(LeaseMethods.RELEASE) || method.equals(LeaseMethods.GRANTS))
+            if (faultsCombinedCalls
+                    && (method.equals(LeaseMethods.RELEASE) || method.equals(LeaseMethods.GRANTS))
                     && !admitsCombined(request)) {
                 return;
             }
