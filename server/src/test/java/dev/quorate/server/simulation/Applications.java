@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 final class Applications {
     private static final int RUNNING = 4;
     private static final int USES_MAX = 5; // of one application
+    private static final int PERMITS_MAX = 4; // each caller has a limit of its own
     private static final int FAULT_MILLIS_MAX = 7_000; // longer than a TTL
 
     private final ServerWorld world;
@@ -43,10 +44,14 @@ final class Applications {
         int dice = world.dice(2000);
         if (dice < 20 && running.size() < RUNNING) {
             start();
-        } else if (dice == 20) {
+        } else if (dice == 20 || dice == 64) {
             ServerProcess member = members.get(world.dice(members.size())).life();
             if (member != null && member.isUp()) {
-                holds.evict(member);
+                if (dice == 20) {
+                    holds.evict(member);
+                } else {
+                    holds.overwritten.strike(member);
+                }
             }
         } else if (dice > 20 && dice < 64 && !running.isEmpty()) {
             Application app = running.get(world.dice(running.size()));
@@ -102,8 +107,8 @@ final class Applications {
     }
 
     private Role someRole() {
-        return List.of(Role.LOCK, Role.LOCK, Role.READ, Role.permit(Holds.PERMITS))
-                .get(world.dice(4));
+        Role permit = Role.permit(1 + world.dice(PERMITS_MAX));
+        return List.of(Role.LOCK, Role.LOCK, Role.READ, permit, permit).get(world.dice(5));
     }
 
     private KeyRange someRange() {
@@ -186,8 +191,12 @@ final class Applications {
                 .map(app -> app.claims.close().thenCompose(closed -> app.pool.close()))
                 .toList();
         await.accept("all leases are revoked", () -> closing.stream().allMatch(CompletableFuture::isDone));
-        List<KeyValue> left =
-                world.revisions().range(Holds.KEYS, world.revisions().last());
+        List<KeyValue> left = world
+                .revisions()
+                .range(Holds.KEYS, world.revisions().last())
+                .stream()
+                .filter(key -> !holds.overwritten.mayRemain(key))
+                .toList();
         world.rules().require(left.isEmpty(), "no key is left after all applications have closed", left);
         for (Application app : running) {
             if (app.services instanceof RemoteServices remote) {

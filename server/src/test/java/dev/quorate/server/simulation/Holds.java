@@ -2,6 +2,8 @@
 package dev.quorate.server.simulation;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.Compare;
+import dev.quorate.api.model.CompareTarget;
 import dev.quorate.api.model.DeleteRangeRequest;
 import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
@@ -17,13 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Rules between the holders of a lock or a leadership, in all applications. */
 final class Holds {
     /** Keys of all locks, elections and registrations. */
     static final KeyRange KEYS = KeyRange.prefix(Bytes.utf8("r"));
-
-    static final int PERMITS = 2;
 
     private static final KeyRange GUARDED = KeyRange.prefix(Bytes.utf8("guarded-"));
 
@@ -34,11 +35,13 @@ final class Holds {
         }
     }
 
+    final OverwrittenKeys overwritten;
+
     private final ServerWorld world;
     private final Tally<RecipeEvent> tally;
     private final List<Hold> valid = new ArrayList<>();
     private final List<Hold> over = new ArrayList<>(); // until their keys are revoked
-    private final List<Hold> guarded = new ArrayList<>(); // whose guards are true
+    private final List<Hold> guarded = new ArrayList<>(); // while their keys exist
     // Iteration order of the next five must not matter.
     private final Map<String, Long> tokens = new HashMap<>(); // of the last hold of each name
     private final Map<Bytes, Long> writers = new HashMap<>(); // token of the last write of each guarded key
@@ -51,6 +54,7 @@ final class Holds {
     Holds(ServerWorld world, Tally<RecipeEvent> tally) {
         this.world = world;
         this.tally = tally;
+        overwritten = new OverwrittenKeys(world, tally);
     }
 
     /** Returns a value that no other claim has. */
@@ -67,18 +71,32 @@ final class Holds {
         return evicted.contains(key.lease());
     }
 
+    /** Returns whether an operator has deleted or overwritten a key, or is about to. */
+    boolean isDisturbed(KeyValue key) {
+        return isEvicted(key) || overwritten.isStruck(key);
+    }
+
     /** Called at the moment at which a claim is acquired. */
     void acquired(Application app, String name, Role role, Claim claim) {
         KeyValue key = claim.key();
         long revision = claim.acquired().join().header().revision();
         List<KeyValue> queue = world.revisions().range(KeyRange.prefix(Bytes.utf8(name)), revision);
-        app.require(queue.contains(key), "a hold begins while its key exists", key, queue);
-        List<KeyValue> ahead = queue.stream()
+        app.require(
+                queue.stream()
+                        .anyMatch(other ->
+                                other.key().equals(key.key()) && other.createRevision() == key.createRevision()),
+                "a hold begins while its key exists",
+                key,
+                queue);
+        List<KeyValue> older = queue.stream()
                 .filter(other -> other.createRevision() < key.createRevision())
                 .toList();
+        List<KeyValue> ahead =
+                older.stream().filter(other -> !overwritten.hasExpired(other)).toList();
+        tally.countIf(RecipeEvent.HOLD_BEHIND_OVERWRITTEN_KEY, ahead.size() < older.size());
         app.require(
-                ahead.size() < role.limit()
-                        && ahead.stream().allMatch(other -> other.key().toUtf8().endsWith(role.suffix())),
+                mayShare(Stream.concat(ahead.stream().map(Holds::roleOf), Stream.of(role))
+                        .toList()),
                 "a hold begins when only keys that may hold with it precede it",
                 key,
                 queue);
@@ -97,6 +115,20 @@ final class Holds {
         if (revision > key.createRevision()) {
             tally.count(RecipeEvent.HOLD_AFTER_WAIT);
         }
+    }
+
+    private static Role roleOf(KeyValue key) {
+        String name = key.key().toUtf8();
+        return name.contains(".permit-")
+                ? Role.permit(Long.parseLong(name.substring(name.lastIndexOf('-') + 1)))
+                : name.endsWith(Role.READ.suffix()) ? Role.READ : Role.LOCK;
+    }
+
+    /** Returns whether these may hold one name together. Permits must keep each of their limits. */
+    private static boolean mayShare(List<Role> roles) {
+        return roles.size() == 1
+                || roles.stream().allMatch(Role.READ::equals)
+                || roles.stream().allMatch(role -> role.isPermit() && roles.size() <= role.limit());
     }
 
     /** Writes the token under the guard of a claim. It does not ask whether that is held: a pause may follow. */
@@ -118,10 +150,11 @@ final class Holds {
         List<KeyValue> keys = world.revisions().range(KEYS, world.revisions().last());
         if (!keys.isEmpty()) {
             KeyValue key = keys.get(world.dice(keys.size()));
-            evicted.add(key.lease());
+            long lease = overwritten.leaseOf(key);
+            evicted.add(lease);
             tally.count(RecipeEvent.EVICTION);
             var _ = world.dice(2) == 0
-                    ? member.services().leases().revoke(key.lease())
+                    ? member.services().leases().revoke(lease)
                     : member.services().kv().deleteRange(DeleteRangeRequest.of(KeyRange.single(key.key())));
         }
     }
@@ -149,14 +182,22 @@ final class Holds {
         over.forEach(hold -> hold.app().require(!hold.claim().isHeld(), "a loss is final", hold));
         valid.removeIf(hold -> hold.app().process.isDead() || (!hold.claim().isHeld() && over.add(hold)));
         guarded.removeIf(hold -> !exists(hold.claim().key()));
-        requireExclusion(guarded, "only the guards of holds that may share a name are true at one time");
+        requireExclusion(
+                guarded.stream().filter(hold -> isTrue(hold.claim().guard())).toList(),
+                "only the guards of holds that may share a name are true at one time");
         requireExclusion(
                 valid.stream().filter(hold -> !isEvicted(hold.claim().key())).toList(),
                 "only holds that may share a name are valid at one time");
         for (Hold hold : valid) {
             if (tally.applies(
                     RecipeEvent.EXCLUSION_CHECKED, !isEvicted(hold.claim().key()))) {
-                hold.app().require(exists(hold.claim().key()), "a hold ends before its lease expires", hold);
+                hold.app()
+                        .require(
+                                exists(hold.claim().key())
+                                        && !world.leases()
+                                                .hasEnded(hold.claim().key().lease()),
+                                "a hold ends before its lease expires",
+                                hold);
             }
         }
         while (checkedRevision < world.revisions().last()) {
@@ -170,15 +211,29 @@ final class Holds {
                     .filter(other -> other.name().equals(hold.name()))
                     .map(Hold::role)
                     .toList();
-            int most = hold.role().equals(Role.LOCK) ? 1 : hold.role().equals(Role.READ) ? same.size() : PERMITS;
-            hold.app().require(same.size() <= most && same.stream().allMatch(hold.role()::equals), rule, holds);
+            hold.app().require(mayShare(same), rule, holds);
+            tally.countIf(
+                    RecipeEvent.PERMITS_OF_DIFFERENT_LIMITS, !same.stream().allMatch(hold.role()::equals));
             tally.countIf(
                     hold.role().equals(Role.READ) ? RecipeEvent.SHARED_READ : RecipeEvent.SHARED_PERMITS,
                     same.size() > 1);
         }
     }
 
+    /** Evaluates a comparison of a key's lease or create revision in the latest revision. */
+    private boolean isTrue(Compare guard) {
+        Revisions.Row row =
+                world.revisions().at(guard.range().key(), world.revisions().last());
+        return row != null
+                && !row.tombstone()
+                && guard.number()
+                        == (guard.target() == CompareTarget.LEASE
+                                ? row.kv().lease()
+                                : row.kv().createRevision());
+    }
+
     private void checkWrite(KeyValue kv) {
+        overwritten.onWrite(kv);
         world.rules()
                 .require(
                         kv.modRevision() <= releases.getOrDefault(kv.value(), Long.MAX_VALUE),

@@ -29,6 +29,7 @@ final class LeadUse implements Use {
     private CompletionStage<?> run(Claim claim) {
         app.require(term == null, "a leader task never runs twice in one client");
         holds.acquired(app, NAME, Role.LOCK, claim);
+        holds.overwritten.offer(claim.key().key(), app, claim);
         app.tally.count(RecipeEvent.TERM);
         term = claim;
         hasLed = true;

@@ -52,6 +52,7 @@ final class LeaseClients {
     private final Client client;
     private final Map<Long, Held> leases = new TreeMap<>();
     private final Set<Long> generated = new TreeSet<>(); // IDs that members have chosen
+    private final Set<Long> ended = new TreeSet<>(); // also those of other clients
     private long nextId = 1000;
     private int renewed;
     private int expired;
@@ -278,12 +279,18 @@ final class LeaseClients {
     void ended(ServerProcess process, long id, long revision) {
         List<Bytes> left = world.revisions().keysOf(id, revision);
         world.rules().require(left.isEmpty(), "a lease and its keys are deleted together", process, id, revision, left);
+        ended.add(id);
         Held lease = leases.get(id);
         if (lease != null && !lease.isOver()) {
             lease.endedNanos = world.nanos();
             expired += lease.revoking ? 0 : 1;
             check(process, lease);
         }
+    }
+
+    /** Returns whether a member has applied the end of a lease of any client. */
+    boolean hasEnded(long id) {
+        return ended.contains(id);
     }
 
     /** Returns the number of installed snapshots. */

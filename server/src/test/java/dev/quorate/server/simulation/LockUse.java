@@ -36,6 +36,7 @@ final class LockUse implements Use {
         Bytes value = holds.newValue();
         Claim next = app.claims.enqueue(app.services, Bytes.utf8(name), role, value);
         var _ = next.revoked().thenRun(() -> holds.released(value));
+        var _ = next.entered().thenRun(() -> holds.overwritten.offer(value, app, next));
         var _ = next.acquired().thenRun(() -> holds.acquired(app, name, role, next));
         app.when(next.acquired(), (key, failure) -> {
             if (closed) {
@@ -96,7 +97,7 @@ final class LockUse implements Use {
         boolean timely = claim.release();
         if (acquired) {
             app.require(
-                    (timely == held && claim.lost().isDone() == !held) || holds.isEvicted(claim.key()),
+                    (timely == held && claim.lost().isDone() == !held) || holds.isDisturbed(claim.key()),
                     "a holder learns of a loss, and of no other end",
                     held,
                     timely);
@@ -108,9 +109,13 @@ final class LockUse implements Use {
             ended = true;
             if (acquired && timely && claim.wasLost()) {
                 app.tally.count(RecipeEvent.LOSS_FOUND_BY_RELEASE);
-                app.require(holds.isEvicted(claim.key()), "a release does not take its own revocation for a loss");
+                app.require(holds.isDisturbed(claim.key()), "a release does not take its own revocation for a loss");
             }
-            app.require(failure == null && !(acquired && holds.exists(claim.key())), "a released key is gone", failure);
+            app.require(
+                    failure == null
+                            && !(acquired && holds.exists(claim.key()) && !holds.overwritten.mayRemain(claim.key())),
+                    "a released key is gone",
+                    failure);
         });
     }
 
