@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -46,16 +47,17 @@ final class OverwrittenKeys {
 
     /** Overwrites the key of a holder or a waiter. Sometimes its client crashes, and so never deletes the key. */
     void strike(ServerProcess member) {
-        List<KeyValue> keys =
-                world.revisions().range(Holds.KEYS, world.revisions().last());
+        List<KeyValue> keys = world
+                .revisions()
+                .range(Holds.KEYS, world.revisions().last())
+                .stream()
+                .filter(key -> !isStruck(key) && (owners.containsKey(key.value()) || owners.containsKey(key.key())))
+                .toList();
         if (keys.isEmpty()) {
             return;
         }
         KeyValue key = keys.get(world.dice(keys.size()));
-        Owner owner = owners.getOrDefault(key.value(), owners.get(key.key()));
-        if (owner == null || isStruck(key)) {
-            return;
-        }
+        Owner owner = Objects.requireNonNull(owners.getOrDefault(key.value(), owners.get(key.key())));
         struck.put(key.key(), new Target(owner, key.lease()));
         Compare exists = Compare.number(key.key(), CompareTarget.CREATE, CompareResult.EQUAL, key.createRevision());
         var _ = member.services()
