@@ -115,6 +115,14 @@ record ClaimRelease(
         });
     }
 
+    /** Revokes a lease of a claim that goes on, among the calls of that claim. */
+    CompletableFuture<?> endLease(long id, Attempts work) {
+        return work.repeat(() -> services.leases().revoke(id))
+                .exceptionallyCompose(failure -> isLeaseGone(failure)
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
     private void delete(@Nullable KeyValue key) {
         log.succeeded();
         if (key == null) {

@@ -96,6 +96,22 @@ class OverwrittenKeysTest {
         assertThat(store.keys).containsOnlyKeys(key);
     }
 
+    /** The guard compares only the lease, so no write may give a deleted key that lease again. */
+    @Test
+    void aLateFirstWriteDoesNotMakeTheGuardTrueAgain() {
+        Runnable lateWrite = store.timeOutNext("txn");
+        Claim holder = lock();
+        store.pass(1000);
+        assertThat(holder.isHeld()).isTrue();
+        assertThat(store.leases).containsExactly(holder.key().lease());
+        store.silent = true;
+        store.delete(holder.key().key());
+        Claim successor = lock();
+        lateWrite.run();
+        assertThat(successor.isHeld()).isTrue();
+        assertThat(store.keys.values()).containsExactly(successor.key());
+    }
+
     @Test
     void aWaiterWhoseKeyIsOverwrittenNeverHolds() {
         Claim holder = lock();
