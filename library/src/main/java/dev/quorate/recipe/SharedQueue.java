@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,11 +82,13 @@ final class SharedQueue {
     /** A read that decides for the keys and probes that were there before it was sent. */
     private static final class Read {
         final List<Place> asked;
+        final Set<Place> holders; // the response may be older than any later grant
         final Map<Role, CompletableFuture<Boolean>> probes;
         final boolean all;
 
         Read(List<Place> asked, Map<Role, CompletableFuture<Boolean>> probes, boolean all) {
             this.asked = asked;
+            holders = asked.stream().filter(place -> place.granted.isDone()).collect(Collectors.toSet());
             this.probes = probes;
             this.all = all;
         }
@@ -470,8 +473,8 @@ final class SharedQueue {
         for (Place place : read.asked) {
             boolean blocked = place.created() >= blockedFrom;
             if (!waiting.contains(place)) {
-                if (blocked && shown.contains(place)) { // a restore has brought back an earlier key
-                    lose(place);
+                if (blocked && shown.contains(place) && read.holders.contains(place)) {
+                    lose(place); // a restore has brought back an earlier key
                 }
             } else if (page.spans(place.created()) && !shown.contains(place)) {
                 lose(place);

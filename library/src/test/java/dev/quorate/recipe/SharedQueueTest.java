@@ -96,6 +96,21 @@ class SharedQueueTest {
     }
 
     @Test
+    void aReadFromBeforeTheGrantDoesNotEndTheHold() {
+        Claim first = enter(client(), Role.LOCK);
+        Claims client = client();
+        store.pass(1000);
+        Claim second = enter(client, Role.LOCK);
+        store.pass(3000);
+        Runnable periodicRead = store.delayNextAnswer("range");
+        store.pass(400);
+        first.release();
+        assertThat(second.isHeld()).isTrue();
+        periodicRead.run();
+        assertThat(second.isHeld()).isTrue();
+    }
+
+    @Test
     void aReadIsRetriedAfterTheMemberHasResetItsStream() {
         Claim writer = enter(client(), Role.LOCK);
         Claim reader = enter(client(), Role.READ);
