@@ -13,6 +13,7 @@ import dev.quorate.api.model.LeaseGrantResponse;
 import dev.quorate.api.model.LeaseRevokeResponse;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
+import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
 import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.recipe.Scheduler;
@@ -81,6 +82,9 @@ class WaitingCallsTest implements Scheduler {
             (_, port, _) -> fake(port.getReturnType(), (_, method, values) -> {
                 if (method.getName().equals("revoke")) {
                     return CompletableFuture.completedFuture(new LeaseRevokeResponse(HEADER));
+                } else if (values[0] instanceof RangeRequest read
+                        && read.range().key().toUtf8().endsWith("/" + GRANTED.id())) { // after a revocation
+                    return CompletableFuture.completedFuture(new RangeResponse(HEADER, KeyValues.EMPTY, false, 0));
                 }
                 Request request = new Request(method.getName(), values[0], responses.get());
                 requests.add(request);

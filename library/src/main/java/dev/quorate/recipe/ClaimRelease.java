@@ -105,17 +105,35 @@ record ClaimRelease(
      * @param key to delete afterwards, since it may have been overwritten
      */
     void revoke(LeaseKeeper lease, @Nullable KeyValue key) {
+        revokeAndThen(lease, () -> delete(key));
+    }
+
+    /** For a key in a queue whose create revision is unknown. Its name shows that it is the claim's own. */
+    void revokeUnanswered(LeaseKeeper lease, Bytes key) {
+        revokeAndThen(lease, () -> {
+            var _ = calls.repeat(() -> services.kv().range(RangeRequest.of(key)))
+                    .whenComplete((found, failure) -> delete(
+                            failure != null // a key that is left blocks nothing
+                                    ? null
+                                    : found.kvs().stream()
+                                            .filter(left -> left.version() > 1)
+                                            .findFirst()
+                                            .orElse(null)));
+        });
+    }
+
+    private void revokeAndThen(LeaseKeeper lease, Runnable next) {
         lease.close();
-        var _ = calls.repeat(() -> services.leases().revoke(lease.id())).whenComplete((_, failure) -> {
-            if (failure == null || isLeaseGone(failure)) {
-                delete(key);
+        var _ = endLease(lease.id(), calls).whenComplete((_, failure) -> {
+            if (failure == null) {
+                next.run();
             } else {
-                fail(failure);
+                fail(EtcdException.causeOf(failure));
             }
         });
     }
 
-    /** Revokes a lease of a claim that goes on, among the calls of that claim. */
+    /** Revokes a lease, unless it is gone. */
     CompletableFuture<?> endLease(long id, Attempts work) {
         return work.repeat(() -> services.leases().revoke(id))
                 .exceptionallyCompose(failure -> isLeaseGone(failure)

@@ -113,6 +113,16 @@ class OverwrittenKeysTest {
     }
 
     @Test
+    void aClaimThatEndsBeforeTheResponseToItsWriteDeletesItsOverwrittenKey() {
+        var _ = store.delayNextAnswer("txn");
+        Claim claim = lock();
+        store.overwrite(KeyQueue.key(NAME, store.lastLease));
+        claim.release();
+        assertThat(claim.revoked()).isCompleted();
+        assertThat(store.keys).isEmpty();
+    }
+
+    @Test
     void aWaiterWhoseKeyIsOverwrittenNeverHolds() {
         Claim holder = lock();
         Claim waiter = lock();
