@@ -52,6 +52,7 @@ final class KeyUpdate {
             BooleanSupplier giveUp) {
         Arguments.present(change, "function");
         context.requireOpen();
+        Context.requireNoInterrupt(false);
         try (UpdateTurns.Turn turn = context.client().updateTurns.begin(context.storedKey(Arguments.key(key)))) {
             turn.await();
             Outcome outcome = read.get();

@@ -3,10 +3,12 @@ package dev.quorate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.recipe.LeasedStore;
 import dev.quorate.spi.Store;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,24 @@ class ContendedUpdateTest {
     @Test
     void continuesWhileOtherUpdatesOfTheClientSucceed() {
         assertThat(updateDuring(() -> store.update("key", _ -> "rival")).text()).isEqualTo("own");
+    }
+
+    @Test
+    void anEarlierInterruptIsNotTakenForThatOfTheWaitForATurn() {
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        store.update("key", _ -> {
+            if (runs.incrementAndGet() == 1) {
+                store.txn().then(Txn.put("key", "rival")).commit();
+            } else { // this call has the turn
+                Thread.startVirtualThread(() -> {
+                    Thread.currentThread().interrupt();
+                    failure.complete(catchThrowable(() -> store.update("key", _ -> "late")));
+                });
+                failure.join();
+            }
+            return "own";
+        });
+        assertThat(failure.join()).hasCauseInstanceOf(Context.EarlierInterrupt.class);
     }
 
     @Test
