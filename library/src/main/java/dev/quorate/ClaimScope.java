@@ -26,6 +26,9 @@ final class ClaimScope implements Tracked {
     /** The thread that works under the hold, if any. A close by another thread must not hand the hold over. */
     volatile @Nullable Thread user;
 
+    /** Completes when the close of the context gives the keys up, as closing their holds would. */
+    final CompletableFuture<Void> givenUp = new CompletableFuture<>();
+
     private final Retry closing = new Retry(() -> close(0));
 
     /** Creates it; {@link #begin} must follow. The kind and the name are the subject in the log. */
@@ -51,6 +54,8 @@ final class ClaimScope implements Tracked {
         Thread working = user;
         if (working != null && !working.equals(Thread.currentThread())) {
             claims.keepKeys();
+        } else {
+            givenUp.complete(null);
         }
         close(0);
     }

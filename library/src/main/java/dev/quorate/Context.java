@@ -117,7 +117,7 @@ final class Context {
 
     /** Returns the services in the namespace, for the code of the user. */
     Services guestServices() {
-        return namespace.of(client.guest.services());
+        return new Namespace(Namespace.prefixOf(services)).of(client.guest.services());
     }
 
     /** Returns the executor for the code of the user. */

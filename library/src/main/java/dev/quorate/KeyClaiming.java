@@ -5,7 +5,6 @@ import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.recipe.Claim;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
 /** One call of {@link Quorate#tryClaim}. */
@@ -26,7 +25,7 @@ final class KeyClaiming {
             context.requireOpen();
             if (claim.isQueued()) {
                 var _ = claim.revoked().whenComplete((_, _) -> scope.close(0));
-                hold = new ClaimHold(claim, scope, new CompletableFuture<>()); // fences puts after its loss too
+                hold = new ClaimHold(claim, scope, scope.givenUp); // fences puts after its loss too
             }
             return Optional.ofNullable(hold);
         } catch (InterruptedException e) {

@@ -150,21 +150,12 @@ final class KeyWrite {
             return kv.txn(request);
         }
         List<ClaimHold> ifTrue = holdsIn(request.success());
-        List<ClaimHold> ifFalse = holdsIn(request.failure());
-        if (request.compares().isEmpty() && !ifTrue.stream().allMatch(Hold::isHeld)) {
+        if (request.compares().isEmpty()
+                && soleTxn(request.success()) == null
+                && !ifTrue.stream().allMatch(Hold::isHeld)) {
             return CompletableFuture.failedFuture(fenceOut(ifTrue)); // also during an outage
         }
-        TxnRequest fenced =
-                new TxnRequest(request.compares(), fence(request.success(), ifTrue), fence(request.failure(), ifFalse));
-        return Namespace.map(kv.txn((TxnRequest) withLeases(fenced)), response -> {
-            List<ClaimHold> holds = response.succeeded() ? ifTrue : ifFalse;
-            if (holds.isEmpty()) {
-                return response;
-            } else if (response.responses().getFirst() instanceof TxnResponse branch && branch.succeeded()) {
-                return new TxnResponse(response.header(), response.succeeded(), branch.responses());
-            }
-            throw fenceOut(holds);
-        });
+        return Namespace.map(kv.txn((TxnRequest) withLeases(fence(request))), response -> unfence(request, response));
     }
 
     private List<ClaimHold> holdsIn(List<RequestOp> branch) {
@@ -174,10 +165,43 @@ final class KeyWrite {
                 .toList();
     }
 
-    private static List<RequestOp> fence(List<RequestOp> branch, List<ClaimHold> holds) {
-        return holds.isEmpty()
-                ? branch
-                : List.of(new TxnRequest(holds.stream().map(ClaimHold::fence).toList(), branch, List.of()));
+    /** Returns the transaction that is a whole branch, as with a receipt. Its own branches get the fences. */
+    private static @Nullable TxnRequest soleTxn(List<RequestOp> branch) {
+        return branch.size() == 1 && branch.getFirst() instanceof TxnRequest nested ? nested : null;
+    }
+
+    private TxnRequest fence(TxnRequest txn) {
+        return new TxnRequest(txn.compares(), fence(txn.success()), fence(txn.failure()));
+    }
+
+    private List<RequestOp> fence(List<RequestOp> branch) {
+        List<ClaimHold> holds = holdsIn(branch);
+        if (holds.isEmpty()) {
+            return branch;
+        }
+        TxnRequest nested = soleTxn(branch);
+        return List.of(
+                nested != null
+                        ? fence(nested)
+                        : new TxnRequest(holds.stream().map(ClaimHold::fence).toList(), branch, List.of()));
+    }
+
+    /** Returns the response that a transaction would have got without its fences, or throws if one was false. */
+    private TxnResponse unfence(TxnRequest txn, TxnResponse response) {
+        List<RequestOp> branch = response.succeeded() ? txn.success() : txn.failure();
+        List<ClaimHold> holds = holdsIn(branch);
+        if (holds.isEmpty()) {
+            return response;
+        }
+        TxnResponse inner = (TxnResponse) response.responses().getFirst();
+        TxnRequest nested = soleTxn(branch);
+        if (nested == null && !inner.succeeded()) {
+            throw fenceOut(holds);
+        }
+        return new TxnResponse(
+                response.header(),
+                response.succeeded(),
+                nested == null ? inner.responses() : List.of(unfence(nested, inner)));
     }
 
     /** Returns a failure with a known outcome, which {@link #repeat} replaces. */

@@ -50,6 +50,11 @@ public record Namespace(Bytes prefix) {
                 : Bytes.EMPTY;
     }
 
+    /** Returns some services without their {@linkplain #prefixOf prefix}. */
+    public static Services withoutPrefix(Services services) {
+        return services instanceof NamespacedServices inner ? withoutPrefix(inner.all()) : services;
+    }
+
     /** Returns a numeric condition with this prefix, to which no namespace adds another one. */
     public Compare absolute(Compare condition) {
         return new Compare(

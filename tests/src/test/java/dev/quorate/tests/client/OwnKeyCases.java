@@ -96,6 +96,35 @@ abstract class OwnKeyCases extends QuorateCases {
     }
 
     @Test
+    void aGuardWorksInAClientOfTheServicesOfAnother() throws InterruptedException {
+        try (Quorate lower = Quorate.builder(part.services()).open();
+                Quorate upper = Quorate.builder(lower.services()).ttl(HOUR).open();
+                Hold hold = upper.lock("a")) {
+            assertThat(upper.txn().when(hold.guard()).commit().succeeded()).isTrue();
+            assertThat(checksOf(hold)).containsOnly(true);
+        }
+    }
+
+    @Test
+    void theConditionsOfACallWithAReceiptDecideBeforeALostClaim() {
+        Hold hold = part.tryClaim("k", "own").orElseThrow();
+        store.delete(name);
+        get(hold.lost().toCompletableFuture());
+        Txn guarded = part.txn().when(hold.guard()).then(Txn.put("k", "")).otherwise(Txn.put("failed", ""));
+        assertThat(guarded.commitOnce(receipt(), HOUR).succeeded()).isFalse();
+        assertThat(part.get("failed")).isPresent();
+        assertThat(store.get(name)).isEmpty();
+    }
+
+    @Test
+    void aClaimThatItsNamespaceHasGivenUpPreventsNoWrite() {
+        assertThat(part.tryClaim("k", "own")).isPresent();
+        part.close();
+        client.put(name, "later");
+        assertThat(stored()).extracting(Entry::text, Entry::lease).containsExactly("later", 0L);
+    }
+
+    @Test
     void eachWriteKeepsTheLeaseOfAClaim() {
         try (Hold hold = part.tryClaim("k", "").orElseThrow()) {
             long lease = stored().lease();
