@@ -155,6 +155,8 @@ class SharedQueueTest {
         List<Claims> clients = Stream.generate(this::client).limit(clientCount).toList();
         List<Claim> all = new ArrayList<>();
         List<Runnable> late = new ArrayList<>();
+        List<Claim> ever = new ArrayList<>();
+        List<Long> revoked = new ArrayList<>();
         for (int step = 1; step <= 1500; step++) {
             int kind = random.nextInt(100);
             int dice = random.nextInt(100);
@@ -163,11 +165,15 @@ class SharedQueueTest {
                         ? Role.LOCK
                         : kind < writersPercent + readersPercent ? Role.READ : Role.permit(20 + 10 * (step / 300 % 2));
                 all.add(enter(clients.get(random.nextInt(clientCount)), role));
+                ever.add(all.getLast());
             } else if (dice < 75 && !all.isEmpty()) {
                 all.remove(random.nextInt(kind < 70 ? Math.min(all.size(), 20) : all.size()))
                         .release();
             } else if (dice < 78) {
-                queue().stream().skip(kind).limit(1).forEach(key -> store.revoke(key.lease()));
+                queue().stream().skip(kind).limit(1).forEach(key -> {
+                    revoked.add(key.lease());
+                    store.revoke(key.lease());
+                });
             } else if (dice < 79) {
                 store.endWatchers(0);
             } else if (dice < 93) {
@@ -178,6 +184,9 @@ class SharedQueueTest {
             store.pass(random.nextInt(8));
             List<Bytes> granted = granted();
             assertThat(held(all).stream().filter(store.keys::containsKey)).allMatch(granted::contains);
+            assertThat(ever.stream().filter(Claim::wasLost).count())
+                    .as("no needless loss at step %d", step)
+                    .isLessThanOrEqualTo(revoked.size());
             if (step % 50 == 0) {
                 late.forEach(Runnable::run);
                 late.clear();
