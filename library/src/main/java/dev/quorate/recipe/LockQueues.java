@@ -186,6 +186,7 @@ public final class LockQueues {
                 release(shared.lastEntry().getKey(), waiter);
             }
             remove(waiter, null);
+            answerIfTaken();
         }
 
         private void remove(Waiter waiter, @Nullable Throwable failure) {
@@ -290,6 +291,12 @@ public final class LockQueues {
             }
         }
 
+        private void answerIfTaken() {
+            if (shared.size() > entering.size()) {
+                answer(arrivals);
+            }
+        }
+
         /** Answers the waiters up to a number, except the first ones, for which claims may still be granted at once. */
         private void answer(long number) {
             Set<Waiter> hopeful = waiters.stream().limit(entering.size()).collect(Collectors.toSet());
@@ -319,9 +326,7 @@ public final class LockQueues {
             winner.acquired = claim;
             remove(winner, null);
             if (target.role.limit() > 1) { // the next claim may be granted too
-                if (shared.size() > entering.size()) {
-                    answer(arrivals);
-                }
+                answerIfTaken();
                 return;
             }
             holder = claim;

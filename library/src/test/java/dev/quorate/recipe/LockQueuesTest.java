@@ -114,6 +114,19 @@ class LockQueuesTest {
     }
 
     @Test
+    void aCallerIsAnsweredWhenAnotherTakesAwayTheClaimThatItHopedFor() {
+        permits(2, 2).forEach(LockQueuesTest::held);
+        Runnable first = store.delayNextAnswer("txn");
+        Runnable second = store.delayNextAnswer("txn");
+        List<Waiter> late = permits(2, 2);
+        first.run();
+        assertThat(late.get(1).answered()).isCompleted();
+        assertThat(late.get(1).leave()).isNull();
+        second.run();
+        assertThat(late.get(0).answered()).isCompleted();
+    }
+
+    @Test
     void clientsTakeTurns() {
         Claim first = held(call(here, true));
         List<Waiter> busy = lock(here, 100);
