@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
  * @param result required result of the comparison
  * @param range keys to check
  * @param number operand for numeric targets; 0 for {@link CompareTarget#VALUE}
- * @param value operand for {@link CompareTarget#VALUE}; otherwise empty
+ * @param value operand for {@link CompareTarget#VALUE}; otherwise empty, except in the guard of a hold
  */
 @API(status = API.Status.STABLE)
 public record Compare(CompareTarget target, CompareResult result, KeyRange range, long number, Bytes value) {
