@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package example;
 
-import static dev.quorate.Txn.put;
-
 import dev.quorate.Hold;
 import dev.quorate.Quorate;
 import dev.quorate.server.embed.EmbeddedMember;
@@ -63,12 +61,10 @@ public final class ElectedJob {
     /** If this throws, as it may while the members elect a leader, the instance campaigns again. */
     private static void runJob(String name, Quorate store, Hold hold, BlockingQueue<String> working)
             throws InterruptedException {
-        // The guard refuses the write of an instance that has lost the leadership without noticing.
-        if (store.txn().when(hold.guard()).then(put("job-owner", name)).commit().succeeded()) {
-            System.out.println(name + " runs the job with token " + hold.token());
-            working.add(name);
-            Thread.sleep(Long.MAX_VALUE); // the work; interrupted when the leadership ends
-        }
+        store.fencedBy(hold).put("job-owner", name); // throws if this instance has lost the leadership unnoticed
+        System.out.println(name + " runs the job with token " + hold.token());
+        working.add(name);
+        Thread.sleep(Long.MAX_VALUE); // the work; interrupted when the leadership ends
     }
 
     private static String clusterOnFreePorts() throws IOException {

@@ -2,13 +2,13 @@
 package example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.quorate.Hold;
+import dev.quorate.HoldLostException;
 import dev.quorate.Quorate;
-import dev.quorate.Txn;
 import dev.quorate.junit.Members;
 import dev.quorate.junit.QuorateTest;
 import dev.quorate.junit.TestCluster;
@@ -36,11 +36,7 @@ class FailureTest {
 
         cluster.expire(hold);
 
-        assertFalse(store.txn()
-                .when(hold.guard())
-                .then(Txn.put("invoices-last", "42"))
-                .commit()
-                .succeeded());
+        assertThrows(HoldLostException.class, () -> store.fencedBy(hold).put("invoices-last", "42"));
     }
 
     @Test

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 
 /** An acquired claim, as the user sees it. */
 final class ClaimHold implements Hold, OwnKeys.Owner {
@@ -56,18 +55,11 @@ final class ClaimHold implements Hold, OwnKeys.Owner {
         return context.absolute(claim.guard());
     }
 
-    /** Returns the guard, or a false condition once this is lost: the key may outlast that. */
-    Compare fence() {
-        return isHeld() ? guard() : context.absolute(Txn.revisionIs(claim.key().key(), -1));
-    }
-
-    /** Returns the failure of a write that the fence of one of these holds has prevented. */
-    static HoldLostException lossOfOne(List<ClaimHold> holds) {
-        if (holds.size() == 1 && holds.getFirst().isHeld()) {
-            holds.getFirst().claim.deleted();
+    /** Called when the store has found the guard false. */
+    void guardFailed() {
+        if (isHeld()) {
+            claim.deleted();
         }
-        String names = holds.stream().map(Object::toString).collect(Collectors.joining(" or "));
-        return new HoldLostException(names + " is lost, so nothing was written");
     }
 
     @Override
@@ -77,7 +69,7 @@ final class ClaimHold implements Hold, OwnKeys.Owner {
 
     @Override
     public void awaitLeaseAfter(long ended, long deadlineNanos) {
-        throw lossOfOne(List.of(this)); // an overwritten key outlasts its lease
+        throw new Fence(List.of(this)).loss(); // an overwritten key outlasts its lease
     }
 
     @Override
@@ -97,7 +89,7 @@ final class ClaimHold implements Hold, OwnKeys.Owner {
             throw new IllegalStateException(this + " is closed");
         } else if (!isHeld()
                 || !new Txn(context).when(guard()).then(put).commit().succeeded()) {
-            throw lossOfOne(List.of(this));
+            throw new Fence(List.of(this)).loss();
         }
     }
 

@@ -38,6 +38,7 @@ final class Context {
 
     private final Client client;
     private final Namespace namespace;
+    private final Fence fence;
     private final Services services;
     private final Kv kv;
     private final BooleanSupplier closure = this::isClosed;
@@ -47,12 +48,13 @@ final class Context {
     private volatile long closedNanos;
 
     Context(Client client) {
-        this(client, new Namespace(Bytes.EMPTY), null);
+        this(client, new Namespace(Bytes.EMPTY), Fence.NONE, null);
     }
 
-    private Context(Client client, Namespace namespace, @Nullable Context parent) {
+    private Context(Client client, Namespace namespace, Fence fence, @Nullable Context parent) {
         this.client = client;
         this.namespace = namespace;
+        this.fence = fence;
         services = namespace.of(client.store.services());
         kv = services.kv();
         this.parent = parent;
@@ -60,7 +62,25 @@ final class Context {
 
     /** Returns the context of a namespace, which ends with this one. */
     Context child(Bytes prefix) {
-        return new Context(client, new Namespace(namespace.prefix().concat(prefix)), this);
+        return new Context(client, new Namespace(namespace.prefix().concat(prefix)), Fence.NONE, this);
+    }
+
+    /** Returns the context of the user's writes in this namespace, which ends with this one. */
+    Context fencedBy(Fence holds) {
+        return holds.isEmpty() ? this : new Context(client, namespace, holds, this);
+    }
+
+    Fence fence() {
+        return fence;
+    }
+
+    /** Makes a call that writes without a receipt. If a hold is known to be lost, it fails at once. */
+    <T> T write(Supplier<T> call) {
+        requireOpen();
+        if (!fence.isHeld()) {
+            throw fence.loss();
+        }
+        return fence.spare(call);
     }
 
     /** Returns a key with the prefix of the namespace. */

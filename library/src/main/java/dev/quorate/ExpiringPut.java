@@ -70,7 +70,6 @@ final class ExpiringPut {
 
     /** Returns the revision of the change. */
     static long run(Context context, PutRequest put, long seconds) {
-        context.requireOpen();
         Call call = new Call(context);
         ExpiringPut leased = new ExpiringPut(context, put, seconds, call::read);
         PutResponse response =

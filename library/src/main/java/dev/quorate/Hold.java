@@ -14,7 +14,7 @@ import org.apiguardian.api.API;
  * <pre>{@code
  * try (Hold hold = store.lock("invoices")) {
  *     ledger.append(invoice, hold.token());
- *     store.txn().when(hold.guard()).then(put("invoices-last", invoice.id())).commit();
+ *     store.fencedBy(hold).put("invoices-last", invoice.id());
  * }
  * }</pre>
  *
@@ -27,7 +27,7 @@ import org.apiguardian.api.API;
  * but the key excludes other holders until the hold is closed or the TTL has passed, and the client deletes it.
  *
  * <p>A pause can come between any check and the action that follows it. So protect writes to this store with
- * {@link #guard}, and writes to other systems with {@link #token}.
+ * {@link Quorate#fencedBy}, and writes to other systems with {@link #token}.
  */
 @API(status = API.Status.STABLE)
 public interface Hold extends AutoCloseable {
@@ -45,7 +45,7 @@ public interface Hold extends AutoCloseable {
     /**
      * Returns a condition for {@link Txn#when} that is true only while the key of this hold exists, and so while no
      * hold that it excludes can begin. It works in each namespace and client of the cluster, also through
-     * {@link Quorate#services}.
+     * {@link Quorate#services}. A false guard only selects the other branch, whereas {@link Quorate#fencedBy} throws.
      */
     Compare guard();
 

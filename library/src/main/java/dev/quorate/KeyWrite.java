@@ -8,9 +8,11 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.model.DeleteRangeRequest;
+import dev.quorate.api.model.DeleteRangeResponse;
 import dev.quorate.api.model.PutRequest;
 import dev.quorate.api.model.PutResponse;
 import dev.quorate.api.model.RequestOp;
+import dev.quorate.api.model.ResponseHeader;
 import dev.quorate.api.model.ResponseOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.api.model.TxnResponse;
@@ -31,13 +33,15 @@ import org.jspecify.annotations.Nullable;
  * <p>A put to one of the client's {@link OwnKeys} gets its owner's lease, unless it has one. A registration adopts the
  * value. A hold fences the put, or a late one would take the key from its successor: the branch with the put becomes
  * the nested transaction {@code if guard then branch}. So the user's own conditions, and a receipt, decide first.
+ *
+ * <p>The context's {@link Fence} encloses the whole write, with the user's conditions. Only a receipt precedes it.
  */
 final class KeyWrite {
     private final Context context;
     private final Map<Bytes, Owner> owners = new TreeMap<>(); // all writes lock registrations in this order
     private final Map<Bytes, Bytes> adopted = new HashMap<>();
     private volatile Map<Bytes, Long> leases = Map.of(); // of the owners, in the current attempt
-    private volatile List<ClaimHold> fencedOut = List.of(); // at least one of them is lost
+    private volatile Fence fencedOut = Fence.NONE; // at least one of its holds is lost
 
     private KeyWrite(Context context) {
         this.context = context;
@@ -55,8 +59,8 @@ final class KeyWrite {
     /**
      * Executes a write.
      *
-     * @param attempt sends the operation through {@link #txn}, and calls {@link #executed}. It is repeated if the lease
-     *     of a registration has ended
+     * @param attempt sends the operation through {@link #send} or {@link #sendOnce}, and calls {@link #executed}. It is
+     *     repeated if the lease of a registration has ended
      */
     static <T> T run(Context context, RequestOp operation, Function<KeyWrite, T> attempt) {
         KeyWrite write = new KeyWrite(context);
@@ -66,7 +70,7 @@ final class KeyWrite {
                     .forEach(
                             put -> write.owners.computeIfAbsent(put.key(), key -> own.of(context.storedKey(key), put)));
         }
-        if (write.owners.isEmpty()) {
+        if (write.owners.isEmpty() && context.fence().isEmpty()) {
             return attempt.apply(write);
         }
         Map<Bytes, RegisteredKey> begun = new HashMap<>();
@@ -107,7 +111,7 @@ final class KeyWrite {
                 throw e;
             } catch (QuorateException e) {
                 if (!fencedOut.isEmpty()) {
-                    throw ClaimHold.lossOfOne(fencedOut);
+                    throw fencedOut.loss();
                 } else if (!e.is(EtcdError.LEASE_NOT_FOUND) || !replaceEndedLease(deadlineNanos)) {
                     throw e;
                 }
@@ -131,38 +135,71 @@ final class KeyWrite {
     }
 
     private CompletableFuture<? extends ResponseOp> send(Kv kv, RequestOp operation) {
-        return switch (operation) {
-            case PutRequest put
-            when owners.get(put.key()) instanceof ClaimHold ->
-                Namespace.map(
-                        txn(kv, new TxnRequest(List.of(), List.of(put), List.of())),
-                        done -> new PutResponse(
-                                done.header(), ((PutResponse) done.responses().getFirst()).prevKv()));
-            case PutRequest put -> kv.put((PutRequest) withLeases(put));
-            case DeleteRangeRequest delete -> kv.deleteRange(delete);
-            default -> txn(kv, (TxnRequest) operation);
-        };
+        if (owners.isEmpty()) {
+            return sendIf(context.fence(), kv, operation);
+        } else if (operation instanceof TxnRequest txn) {
+            return withOwners(txn, sent -> sendIf(context.fence(), kv, sent));
+        }
+        return sendIf(context.fence().and(holdsIn(List.of(operation)).holds().stream()), kv, withLeases(operation));
     }
 
-    /** Sends a transaction that contains this write. Any thread may call this. */
-    CompletableFuture<TxnResponse> txn(Kv kv, TxnRequest request) {
-        if (owners.isEmpty()) {
-            return kv.txn(request);
+    /** Sends {@code if absent(receipt) then this write}. Any thread may call this. */
+    CompletableFuture<TxnResponse> sendOnce(Kv kv, TxnRequest request) {
+        Fence fence = context.fence();
+        return withOwners(
+                request,
+                sent -> fence.isEmpty()
+                        ? kv.txn(sent)
+                        : Namespace.map(
+                                kv.txn(new TxnRequest(
+                                        sent.compares(), List.of(fence.around(sent.success())), sent.failure())),
+                                response -> response.succeeded()
+                                        ? new TxnResponse(
+                                                response.header(),
+                                                true,
+                                                passed(
+                                                        fence,
+                                                        response.responses().getFirst()))
+                                        : response));
+    }
+
+    private CompletableFuture<? extends ResponseOp> sendIf(Fence fence, Kv kv, RequestOp operation) {
+        if (fence.isEmpty()) {
+            return switch (operation) {
+                case PutRequest put -> kv.put(put);
+                case DeleteRangeRequest delete -> kv.deleteRange(delete);
+                default -> kv.txn((TxnRequest) operation);
+            };
+        } else if (!fence.isHeld()) {
+            return CompletableFuture.failedFuture(fenceOut(fence)); // also during an outage
         }
-        List<ClaimHold> ifTrue = holdsIn(request.success());
-        if (request.compares().isEmpty()
-                && soleTxn(request.success()) == null
-                && !ifTrue.stream().allMatch(Hold::isHeld)) {
+        return Namespace.map(kv.txn(fence.around(List.of(operation))), response -> {
+            ResponseHeader header = response.header(); // those of nested responses are incomplete
+            return switch (passed(fence, response).getFirst()) {
+                case PutResponse put -> new PutResponse(header, put.prevKv());
+                case DeleteRangeResponse delete -> new DeleteRangeResponse(header, delete.deleted(), delete.prevKvs());
+                case TxnResponse txn -> new TxnResponse(header, txn.succeeded(), txn.responses());
+                case ResponseOp other -> other;
+            };
+        });
+    }
+
+    /** Sends a transaction with the leases and the guards of the owners of its keys. */
+    private CompletableFuture<TxnResponse> withOwners(
+            TxnRequest request, Function<TxnRequest, CompletableFuture<? extends ResponseOp>> send) {
+        Fence ifTrue = holdsIn(request.success());
+        if (request.compares().isEmpty() && soleTxn(request.success()) == null && !ifTrue.isHeld()) {
             return CompletableFuture.failedFuture(fenceOut(ifTrue)); // also during an outage
         }
-        return Namespace.map(kv.txn((TxnRequest) withLeases(fence(request))), response -> unfence(request, response));
+        return Namespace.map(
+                send.apply((TxnRequest) withLeases(fence(request))),
+                response -> unfence(request, (TxnResponse) response));
     }
 
-    private List<ClaimHold> holdsIn(List<RequestOp> branch) {
-        return branch.stream()
+    private Fence holdsIn(List<RequestOp> branch) {
+        return Fence.NONE.and(branch.stream()
                 .flatMap(KeyWrite::putsIn)
-                .flatMap(put -> owners.get(put.key()) instanceof ClaimHold hold ? Stream.of(hold) : Stream.empty())
-                .toList();
+                .flatMap(put -> owners.get(put.key()) instanceof ClaimHold hold ? Stream.of(hold) : Stream.empty()));
     }
 
     /** Returns the transaction that is a whole branch, as with a receipt. Its own branches get the fences. */
@@ -175,21 +212,18 @@ final class KeyWrite {
     }
 
     private List<RequestOp> fence(List<RequestOp> branch) {
-        List<ClaimHold> holds = holdsIn(branch);
+        Fence holds = holdsIn(branch);
         if (holds.isEmpty()) {
             return branch;
         }
         TxnRequest nested = soleTxn(branch);
-        return List.of(
-                nested != null
-                        ? fence(nested)
-                        : new TxnRequest(holds.stream().map(ClaimHold::fence).toList(), branch, List.of()));
+        return List.of(nested != null ? fence(nested) : holds.around(branch));
     }
 
     /** Returns the response that a transaction would have got without its fences, or throws if one was false. */
     private TxnResponse unfence(TxnRequest txn, TxnResponse response) {
         List<RequestOp> branch = response.succeeded() ? txn.success() : txn.failure();
-        List<ClaimHold> holds = holdsIn(branch);
+        Fence holds = holdsIn(branch);
         if (holds.isEmpty()) {
             return response;
         }
@@ -204,10 +238,18 @@ final class KeyWrite {
                 nested == null ? inner.responses() : List.of(unfence(nested, inner)));
     }
 
+    /** Returns the responses of the operations within a fence, or throws if a guard was false. */
+    private List<ResponseOp> passed(Fence fence, ResponseOp response) {
+        if (response instanceof TxnResponse guarded && guarded.succeeded()) {
+            return guarded.responses();
+        }
+        throw fenceOut(fence);
+    }
+
     /** Returns a failure with a known outcome, which {@link #repeat} replaces. */
-    private EtcdException fenceOut(List<ClaimHold> holds) {
-        fencedOut = holds;
-        return new EtcdException(StatusCode.FAILED_PRECONDITION, "the hold of a key is lost");
+    private EtcdException fenceOut(Fence fence) {
+        fencedOut = fence;
+        return new EtcdException(StatusCode.FAILED_PRECONDITION, "a hold that the write needs is lost or closed");
     }
 
     private RequestOp withLeases(RequestOp operation) {

@@ -82,7 +82,7 @@ final class OnceCall implements AutoCloseable {
     /** @param txn has the user's operations of the request */
     private Receipt.Outcome write(TxnRequest txn, Supplier<CompletableFuture<Receipt.Outcome>> request) {
         return KeyWrite.run(context, txn, write -> {
-            receipt.writeThrough(sent -> write.txn(context.kv(), sent));
+            receipt.writeThrough(sent -> write.sendOnce(context.kv(), sent));
             Receipt.Outcome outcome = await(request);
             if (receipt.mayHaveWritten()) { // otherwise the receipt is that of an earlier call
                 write.executed(txn, responseOf(outcome));

@@ -629,6 +629,21 @@ public interface Quorate extends AutoCloseable {
     Quorate namespace(Bytes prefix);
 
     /**
+     * Returns this store with a hold's {@linkplain Hold#guard guard} on each {@code put}, {@code delete},
+     * {@code deletePrefix}, {@code compareAndSet}, update and transaction that writes, also in its namespaces. All
+     * other methods, including {@link #services}, behave as on this store. The result is cheap, and closing it closes
+     * nothing. If this store is already fenced, a write needs both guards.
+     *
+     * <p>If the hold is lost or closed, such a call changes nothing, writes no receipt, and throws
+     * {@link HoldLostException}, whatever its own conditions are. But an existing receipt answers first, and if an
+     * earlier attempt of the call may have been applied, it throws {@link UnknownOutcomeException}. The guard counts as
+     * one operation towards the store's {@code max-txn-ops}.
+     *
+     * @param hold of any namespace or client of the same cluster
+     */
+    Quorate fencedBy(Hold hold);
+
+    /**
      * Returns all of etcd's API, asynchronous and in this namespace. Futures complete on the
      * {@linkplain QuorateBuilder#executor executor}, so their callbacks may block.
      *

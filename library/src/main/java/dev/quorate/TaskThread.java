@@ -84,7 +84,7 @@ final class TaskThread {
     /** Makes a call that writes a transaction. If that has the guard of this thread's task, a stop spares the call. */
     static <T> T write(TxnRequest txn, Supplier<T> call) {
         TaskThread task = CURRENT.isBound() ? CURRENT.get() : null;
-        if (task == null || !task.isGuarded(txn)) {
+        if (task == null || task.isWriting() || !task.isGuarded(txn)) {
             return call.get();
         }
         task.setWriting(true);
@@ -100,6 +100,10 @@ final class TaskThread {
                 && (txn.compares().contains(guard)
                         || Stream.concat(txn.success().stream(), txn.failure().stream())
                                 .anyMatch(this::isGuarded));
+    }
+
+    private synchronized boolean isWriting() {
+        return writing;
     }
 
     private synchronized void setWriting(boolean now) {

@@ -146,8 +146,8 @@ public final class Txn {
         if (onlyReads(request)) {
             return new Result(call.read(() -> context.kv().txn(request)));
         }
-        return new Result(TaskThread.write(
-                request, () -> write(call::read, leased -> (TxnResponse) KeyWrite.execute(context, call, leased))));
+        return new Result(context.write(() -> TaskThread.write(
+                request, () -> write(call::read, leased -> (TxnResponse) KeyWrite.execute(context, call, leased)))));
     }
 
     /**
@@ -188,12 +188,14 @@ public final class Txn {
             throw new IllegalArgumentException(
                     "commitOnce returns no values, but the transaction has a read; read before or after the call");
         }
-        return TaskThread.write(request, () -> {
-            try (OnceCall call = new OnceCall(context, receipt, receiptTtl)) {
-                TxnResponse response = call.commit(this::write);
-                return new Outcome(response.succeeded(), response.header().revision());
-            }
-        });
+        return context.fence()
+                .spare(() -> TaskThread.write(request, () -> {
+                    try (OnceCall call = new OnceCall(context, receipt, receiptTtl)) {
+                        TxnResponse response = call.commit(this::write);
+                        return new Outcome(
+                                response.succeeded(), response.header().revision());
+                    }
+                }));
     }
 
     private TxnResponse write(ExpiringPut.Grants grants, Function<TxnRequest, TxnResponse> send) {

@@ -7,7 +7,6 @@ import dev.quorate.Change;
 import dev.quorate.Hold;
 import dev.quorate.Quorate;
 import dev.quorate.Subscription;
-import dev.quorate.Txn;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.AuthUserAddRequest;
 import dev.quorate.api.model.KeyRange;
@@ -78,7 +77,7 @@ class ProductionGuideTest {
         void invoice() throws InterruptedException {
             try (Hold hold = store.tryLock("locks/invoices", Duration.ZERO).orElse(null)) {
                 if (hold != null) {
-                    write(hold, "shop/invoiced-by");
+                    store.fencedBy(hold).put("shop/invoiced-by", instance);
                 }
             }
         }
@@ -86,16 +85,9 @@ class ProductionGuideTest {
         @Bean
         Subscription election() {
             return store.lead("elections/shop", instance, hold -> {
-                write(hold, "shop/led-by");
+                store.fencedBy(hold).put("shop/led-by", instance);
                 new CountDownLatch(1).await(); // your work; interrupted when the leadership ends
             });
-        }
-
-        private void write(Hold hold, String key) {
-            Txn guarded = store.txn().when(hold.guard()).then(Txn.put(key, instance));
-            if (!guarded.commit().succeeded()) {
-                throw new IllegalStateException("lost the lock before writing " + key);
-            }
         }
     }
 

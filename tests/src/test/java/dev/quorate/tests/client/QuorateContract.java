@@ -86,6 +86,13 @@ abstract class QuorateContract {
     }
 
     @Nested
+    class Fences extends FenceCases {
+        Fences() {
+            super(QuorateContract.this);
+        }
+    }
+
+    @Nested
     class Stops extends StopCases {
         Stops() {
             super(QuorateContract.this);

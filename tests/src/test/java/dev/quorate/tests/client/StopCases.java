@@ -84,6 +84,31 @@ abstract class StopCases extends QuorateCases {
 
     @ParameterizedTest
     @EnumSource
+    void aFencedStoreMakesEachKindOfLastWrite(Closed closed) {
+        CompletableFuture<Boolean> flag = new CompletableFuture<>();
+        List<String> messages = stop(closed, hold -> {
+            Quorate fenced = part.fencedBy(hold).namespace("last/");
+            while (!Thread.currentThread().isInterrupted()) {
+                fenced.update("busy", _ -> "");
+                working.complete(true);
+            }
+            fenced.put("put", "");
+            fenced.put("expiring", "", HOUR);
+            fenced.delete("busy");
+            fenced.compareAndSet("set", null, "", HOUR);
+            fenced.updateKeepingTtl("updated", HOUR, _ -> String.valueOf(fenced.put("nested", "")));
+            fenced.update("once", "receipt", HOUR, _ -> "");
+            fenced.txn().then(Txn.delete("put")).commitOnce("receipt of the deletion", HOUR);
+            flag.complete(Thread.currentThread().isInterrupted());
+        });
+        assertThat(messages).isEmpty();
+        assertThat(flag).isCompletedWithValue(true);
+        assertThat(store.namespace(key("last/")).keys(""))
+                .containsExactly("expiring", "nested", "once", "receipt", "receipt of the deletion", "set", "updated");
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void aTaskMayUseTheStoreUntilItReturns(Closed closed) {
         List<String> messages = stop(closed, _ -> {
             try {
