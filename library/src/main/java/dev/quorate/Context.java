@@ -70,6 +70,11 @@ final class Context {
         return holds.isEmpty() ? this : new Context(client, namespace, holds, this);
     }
 
+    /** Returns the context without a namespace or a fence, which ends with the client. */
+    Context root() {
+        return parent == null ? this : parent.root();
+    }
+
     Fence fence() {
         return fence;
     }

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * outcome is then unknown only if that of an earlier attempt was. Watches, views and the reads of a lock's queue have
  * separate turns, and wait for those until their caller's timeout, if any. Lease renewals, releases, the calls of
  * listeners, and {@link #services} never wait for a turn. A listener can still wait for another caller that does: one
- * that writes the same registered key, or that has asked for the same lock before it. {@link #lock(String)} and
- * {@link #lead(String, String, LeaderTask)} have no timeout, so they wait for their turns however long it takes.
+ * that writes the same registered key or counter, or that has asked for the same lock before it. {@link #lock(String)}
+ * and {@link #lead(String, String, LeaderTask)} have no timeout, so they wait for their turns however long it takes.
  *
  * <p>A remote client survives an {@link OutOfMemoryError} of the application. Once the heap has room again, it logs a
  * warning, reconnects, and renews its leases. A lock whose TTL has passed is lost. Candidates and registrations
@@ -308,6 +308,26 @@ public interface Quorate extends AutoCloseable {
 
     /** Like {@link #update(String, String, Duration, Function)}, for bytes. */
     Entry update(Bytes key, Bytes receipt, Duration receiptTtl, Function<Optional<Entry>, Bytes> change);
+
+    /**
+     * Adds an amount, which may be negative, to a counter, and returns the new value. The value is decimal text, and a
+     * missing key counts as 0. As with an {@linkplain #update(String, Function) update}, the key keeps its TTL, and the
+     * amount is never added twice.
+     *
+     * <p>The waiting calls of this client with the same stored key and {@linkplain #fencedBy guard} share one write, so
+     * a watch sees only their sum. Each gets its own result, and an interrupt fails only its own call. A call whose
+     * write is in flight at the {@linkplain QuorateBuilder#timeLimit timeout} still waits for that write.
+     *
+     * @throws ArithmeticException if the counter would overflow a {@code long}; this amount is not added
+     * @throws UnknownOutcomeException if the amount may have been added; a failed write fails all calls that share it
+     * @throws QuorateException if the value is not a decimal {@code long}; it stays as it is
+     */
+    default long add(String key, long amount) {
+        return add(Arguments.key(key), amount);
+    }
+
+    /** Like {@link #add(String, long)}, for bytes. */
+    long add(Bytes key, long amount);
 
     /** Returns an empty transaction. */
     Txn txn();
@@ -630,9 +650,9 @@ public interface Quorate extends AutoCloseable {
 
     /**
      * Returns this store with a hold's {@linkplain Hold#guard guard} on each {@code put}, {@code delete},
-     * {@code deletePrefix}, {@code compareAndSet}, update and transaction that writes, also in its namespaces. All
-     * other methods, including {@link #services}, behave as on this store. The result is cheap, and closing it closes
-     * nothing. If this store is already fenced, a write needs both guards.
+     * {@code deletePrefix}, {@code compareAndSet}, {@code add}, update and transaction that writes, also in its
+     * namespaces. All other methods, including {@link #services}, behave as on this store. The result is cheap, and
+     * closing it closes nothing. If this store is already fenced, a write needs both guards.
      *
      * <p>If the hold is lost or closed, such a call changes nothing, writes no receipt, and throws
      * {@link HoldLostException}, whatever its own conditions are. But an existing receipt answers first, and if an

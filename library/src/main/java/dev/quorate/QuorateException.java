@@ -5,6 +5,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.recipe.Transients;
+import java.util.Objects;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,16 @@ public class QuorateException extends RuntimeException {
     QuorateException(String message, @Nullable Throwable cause, boolean remote) {
         super(message, cause);
         this.remote = remote;
+    }
+
+    /** Returns the same failure of a write, with the current stack trace. */
+    QuorateException copy() {
+        String text = Objects.requireNonNull(getMessage());
+        return switch (this) {
+            case UnknownOutcomeException _ -> new UnknownOutcomeException(text, getCause(), remote);
+            case HoldLostException _ -> new HoldLostException(text);
+            default -> new QuorateException(text, getCause(), remote);
+        };
     }
 
     /**

@@ -201,6 +201,10 @@ final class FenceModel {
                                 fenced.updateKeepingTtl(key, HOUR, _ -> value).text()),
                         stored);
             case 8 -> new Write("", fenced -> toggle.apply(fenced).commit().succeeded(), toggled);
+            case 9 -> {
+                long sum = Long.parseLong(keys.getOrDefault(key, "0")) + step;
+                yield new Write("", fenced -> fenced.add(key, step) == sum, () -> set(key, String.valueOf(sum)));
+            }
             case 10, 11 ->
                 new Write(
                         receipt,

@@ -128,6 +128,13 @@ abstract class QuorateContract {
     }
 
     @Nested
+    class Counters extends CounterCases {
+        Counters() {
+            super(QuorateContract.this);
+        }
+    }
+
+    @Nested
     class Updates extends UpdateCases {
         Updates() {
             super(QuorateContract.this);

@@ -92,7 +92,8 @@ abstract class StopCases extends QuorateCases {
                 fenced.update("busy", _ -> "");
                 working.complete(true);
             }
-            fenced.put("put", "");
+            fenced.put("put", "1");
+            assertThat(fenced.add("put", 1)).isEqualTo(2);
             fenced.put("expiring", "", HOUR);
             fenced.delete("busy");
             fenced.compareAndSet("set", null, "", HOUR);
