@@ -45,8 +45,9 @@ LOADS: dict[str, tuple[int, str, Figure]] = {
     "put": (12_000, "puts of 64 threads", THROUGHPUT),
     "callback": (600, "write to callback, p50", P50),
     "counter": (600, "increments of one counter", THROUGHPUT),
+    "add": (3000, "increments with `add`", THROUGHPUT),
 }
-NOT_IN_JETCD = ("permit", "read")
+NOT_IN_JETCD = ("permit", "read", "add")
 BENCH = TOP / "dev/measure/bench/target"
 ANSWER_LIMIT = 300  # seconds
 WARM_LOCKS = 20_000  # before the warm rows; a server's JVM optimizes a method after 16,384 calls

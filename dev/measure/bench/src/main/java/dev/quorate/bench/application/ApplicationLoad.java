@@ -144,10 +144,12 @@ public final class ApplicationLoad {
             case "callback" -> callbacks(count);
             case "counter" ->
                 repeat(WRITERS, count, (thread, number) -> instance(thread).increment(COUNTER));
+            case "add" ->
+                repeat(WRITERS, count, (thread, number) -> instance(thread).add(COUNTER));
             default -> throw new IllegalArgumentException("unknown load " + load);
         };
         double rate = count * 1e9 / (System.nanoTime() - start);
-        if (load.equals("counter")) {
+        if (load.equals("counter") || load.equals("add")) {
             checkCounter(count);
         }
         Arrays.sort(nanos);

@@ -13,6 +13,11 @@ interface Instance extends Locking {
     /** Adds one to a counter that starts at zero, and retries until that succeeds. Returns the stored count. */
     long increment(String key) throws Exception;
 
+    /** Like {@link #increment}, with the library's own counter. */
+    default long add(String key) throws Exception {
+        return increment(key);
+    }
+
     /** Passes each new value of a key to a callback. Returns when no later write can be missed. */
     void subscribe(String key, Consumer<byte[]> callback) throws Exception;
 }

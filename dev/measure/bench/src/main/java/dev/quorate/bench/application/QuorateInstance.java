@@ -37,6 +37,11 @@ record QuorateInstance(Quorate store) implements Instance, Sharing {
                 key, now -> Long.toString(now.map(QuorateInstance::count).orElse(0L) + 1)));
     }
 
+    @Override
+    public long add(String key) {
+        return store.add(key, 1);
+    }
+
     private static long count(Entry entry) {
         return Long.parseLong(entry.text());
     }
