@@ -7,6 +7,8 @@ import dev.quorate.api.model.KeyRange;
 import dev.quorate.api.model.KeyValue;
 import dev.quorate.api.model.RangeRequest;
 import dev.quorate.api.model.RangeResponse;
+import dev.quorate.api.model.SortOrder;
+import dev.quorate.api.model.SortTarget;
 import dev.quorate.recipe.PageSizes;
 import dev.quorate.spi.Store;
 import java.util.List;
@@ -22,6 +24,7 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
     private final Context context;
     private final Call call;
     private final Store.Retention retention;
+    private final SortOrder order;
     private final boolean keysOnly;
     private final long revision;
     private KeyRange rest;
@@ -30,20 +33,22 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
     private int next;
     private boolean more;
 
-    private PagedEntries(Context context, KeyRange range, boolean keysOnly, Store.Retention retention) {
+    private PagedEntries(
+            Context context, KeyRange range, SortOrder order, boolean keysOnly, Store.Retention retention) {
         super(Long.MAX_VALUE, ORDERED | DISTINCT | NONNULL | IMMUTABLE);
         this.context = context;
         call = new Call(context);
         rest = range;
+        this.order = order;
         this.keysOnly = keysOnly;
         this.retention = retention;
         revision = read(0);
     }
 
-    static Stream<Entry> stream(Context context, KeyRange range, boolean keysOnly) {
+    static Stream<Entry> stream(Context context, KeyRange range, SortOrder order, boolean keysOnly) {
         context.requireOpen();
         Store.Retention retention = context.client().store.retentions().get();
-        return StreamSupport.stream(new PagedEntries(context, range, keysOnly, retention), false)
+        return StreamSupport.stream(new PagedEntries(context, range, order, keysOnly, retention), false)
                 .onClose(retention::release);
     }
 
@@ -71,6 +76,7 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
         RangeRequest request = RangeRequest.builder(rest)
                 .limit(limit)
                 .revision(at)
+                .sort(SortTarget.KEY, order)
                 .keysOnly(keysOnly)
                 .build();
         RangeResponse response;
@@ -89,7 +95,8 @@ final class PagedEntries extends Spliterators.AbstractSpliterator<Entry> {
         next = 0;
         more = response.more() && !page.isEmpty();
         if (more) {
-            rest = after(page.getLast().key(), rest);
+            Bytes last = page.getLast().key();
+            rest = order == SortOrder.DESCEND ? new KeyRange(rest.key(), last) : after(last, rest);
             limit = PageSizes.after(page, context.scheduler().nanos() - beganNanos);
         } else {
             retention.release();

@@ -70,7 +70,8 @@ public interface Quorate extends AutoCloseable {
      *       in that database, and waits while it is unreachable. It also needs {@code quorate-log-postgres}. Parameters
      *       that name a flag of the server configure the instance, and all other parameters configure the driver.
      *   <li>{@code https://a:2379,https://b:2379}, or {@code http}, is a cluster of Quorate or of etcd 3.5 and later.
-     *       It needs {@code quorate-client}, and connects with the first call.
+     *       It needs {@code quorate-client}, and connects with the first call, unless it has a
+     *       {@linkplain QuorateBuilder#startLimit start limit}.
      * </ul>
      *
      * <p>The parameters of {@code mem:} and {@code file:} are the flags of the server without their dashes, and
@@ -128,6 +129,20 @@ public interface Quorate extends AutoCloseable {
 
     /** Like {@link #list(String, String)}, for bytes. */
     Stream<Entry> list(Bytes prefix, Bytes afterKey);
+
+    /**
+     * Like {@link #list(String, String)}, but the entries whose keys precede a given one, the highest key first. The
+     * store sorts all of those keys for each page, so this is slower.
+     *
+     * @param beforeKey a whole key, which need not exist; empty to begin with the last key
+     * @throws IllegalArgumentException if that key is not empty and does not start with the prefix
+     */
+    default Stream<Entry> listDescending(String prefix, String beforeKey) {
+        return listDescending(Arguments.utf8(prefix, "prefix"), Arguments.utf8(beforeKey, "key"));
+    }
+
+    /** Like {@link #listDescending(String, String)}, for bytes. */
+    Stream<Entry> listDescending(Bytes prefix, Bytes beforeKey);
 
     /** Like {@link #list(String)}, but the store sends only the keys. Bytes that are not UTF-8 become U+FFFD. */
     default Stream<String> keys(String prefix) {

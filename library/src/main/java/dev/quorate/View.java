@@ -2,6 +2,8 @@
 package dev.quorate;
 
 import dev.quorate.api.bytes.Bytes;
+import dev.quorate.api.model.KeyRange;
+import dev.quorate.recipe.KeyTree;
 import dev.quorate.recipe.LocalView;
 import dev.quorate.recipe.WorkLog;
 import java.time.Instant;
@@ -119,11 +121,33 @@ public interface View extends Subscription {
 
         /** Like {@link #get(String)}, for bytes. */
         public Optional<Entry> get(Bytes key) {
-            if (!Arguments.key(key).startsWith(prefix)) {
-                throw new IllegalArgumentException("the view of " + WorkLog.quote(prefix.toUtf8())
-                        + " cannot know the key " + WorkLog.quote(key.toUtf8()) + "; pass the key with its prefix");
-            }
+            requireInView(Arguments.key(key), "the key ");
             return Optional.ofNullable(state.keys().get(key)).map(Entry::of);
+        }
+
+        private void requireInView(Bytes key, String kind) {
+            if (!key.startsWith(prefix)) {
+                throw new IllegalArgumentException("the view of " + WorkLog.quote(prefix.toUtf8()) + " cannot know "
+                        + kind + WorkLog.quote(key.toUtf8()) + "; pass the key with its prefix");
+            }
+        }
+
+        /**
+         * Like {@link #entries()}, but only those whose keys start with a prefix. Finding them takes logarithmic time.
+         *
+         * @throws IllegalArgumentException if the prefix does not start with the prefix of the view
+         */
+        public List<Entry> entries(String prefix) {
+            return entries(Arguments.utf8(prefix, "prefix"));
+        }
+
+        /** Like {@link #entries(String)}, for bytes. */
+        public List<Entry> entries(Bytes prefix) {
+            requireInView(Arguments.present(prefix, "prefix"), "all keys that start with ");
+            KeyRange range = KeyRange.prefix(prefix);
+            KeyTree keys = state.keys();
+            return entries()
+                    .subList(keys.countBelow(prefix), range.isFromKey() ? keys.size() : keys.countBelow(range.end()));
         }
 
         /** Returns all entries, in the order of the keys. The list cannot be changed. */

@@ -62,6 +62,17 @@ public final class KeyTree implements Iterable<KeyValue> {
         return null;
     }
 
+    /** Returns the number of keys below a key, which need not exist. */
+    public int countBelow(Bytes key) {
+        int count = 0;
+        for (Node node = root; node != null; ) {
+            boolean below = node.pair.key().compareTo(key) < 0;
+            count += below ? weight(node.left) : 0;
+            node = below ? node.right : node.left;
+        }
+        return count;
+    }
+
     /** Returns the pair at a position in the order of the keys. */
     public KeyValue at(int index) {
         Node node = root;

@@ -14,6 +14,7 @@ import dev.quorate.Entry;
 import dev.quorate.Quorate;
 import dev.quorate.QuorateException;
 import dev.quorate.Txn;
+import dev.quorate.View;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.model.CompactionRequest;
@@ -281,6 +282,58 @@ abstract class KeyCases extends QuorateCases {
         assertThat(part.keys(Bytes.EMPTY)).isEqualTo(binary);
         assertThat(part.list(Bytes.EMPTY, binary.get(0)).map(Entry::bytes)).isEqualTo(binary.subList(1, 3));
         assertThat(part.list(binary.get(1), binary.get(1)).map(Entry::bytes)).containsExactly(binary.get(2));
+    }
+
+    @Test
+    void listsAllPagesInDescendingOrderAtOneRevision() {
+        List<String> keys = fill(400);
+        Stream<Entry> all = store.listDescending(prefix, "");
+        Stream<Entry> older = store.namespace(prefix).listDescending("", "k1300");
+        store.deletePrefix(key("k10"));
+        assertThat(all.map(Entry::key)).isEqualTo(keys.reversed());
+        assertThat(older.map(each -> key(each.key())))
+                .isEqualTo(keys.subList(0, 300).reversed());
+        assertThat(store.listDescending(prefix, key("k1101x")).map(Entry::key))
+                .containsExactly(key("k1101"), key("k1100"));
+        assertThat(store.listDescending(prefix, prefix)).isEmpty();
+        assertThatIllegalArgumentException().isThrownBy(() -> store.listDescending(prefix, "k1009"));
+    }
+
+    @Test
+    void listsBinaryKeysInDescendingOrder() {
+        Quorate part = store.namespace(key("a/"));
+        List<Bytes> binary = Stream.of(new byte[] {-1, 0}, new byte[] {-1}, new byte[] {0})
+                .map(Bytes::wrap)
+                .toList();
+        binary.forEach(each -> part.put(each, each));
+        store.put(key("b"), "outside");
+        assertThat(part.listDescending(Bytes.EMPTY, Bytes.EMPTY).map(Entry::bytes))
+                .isEqualTo(binary);
+        assertThat(part.listDescending(binary.get(1), Bytes.EMPTY).map(Entry::bytes))
+                .isEqualTo(binary.subList(0, 2));
+        assertThat(part.listDescending(Bytes.EMPTY, binary.get(1)).map(Entry::bytes))
+                .containsExactly(binary.get(2));
+        assertThat(part.listDescending(Bytes.EMPTY, binary.get(2))).isEmpty(); // as an end, it would mean all keys
+    }
+
+    @Test
+    void aSnapshotHasTheSameEntriesForAPrefixAsTheStore() {
+        Quorate part = store.namespace(prefix);
+        fill(100);
+        Bytes highest = Bytes.wrap(new byte[] {-1});
+        part.put(highest, highest);
+        part.put("k10", "equal to a prefix");
+        try (View all = part.view("");
+                View some = part.view("k10")) {
+            for (String each : List.of("", "a", "k", "k10", "k100", "k105", "k1099", "k10999", "z")) {
+                assertThat(all.snapshot().entries(each))
+                        .isEqualTo(part.list(each).toList());
+            }
+            assertThat(all.snapshot().entries(highest)).map(Entry::bytes).containsExactly(highest);
+            assertThat(some.snapshot().entries("k101")).hasSize(10);
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> some.snapshot().entries("k1"));
+        }
     }
 
     @Test
