@@ -4,8 +4,12 @@ package dev.quorate;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Compare;
 import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lock, a read lock, a permit, a claimed key or a leadership, from its acquisition until it is closed or lost.
@@ -31,6 +35,27 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.STABLE)
 public interface Hold extends AutoCloseable {
+    /**
+     * Acquires a hold, runs asynchronous work under it, and releases it when that work has ended. Never blocks.
+     *
+     * <p>Cancelling the result, or completing it in another way, such as {@code orTimeout}, ends the wait for the hold.
+     * A hold that still arrives is released, and the work does not begin. Work that has begun is never cancelled or
+     * interrupted, also not by a {@linkplain #lost loss}, and keeps the hold until its stage completes. If it fails or
+     * loses the hold after a cancellation, that is logged.
+     *
+     * <p>Both functions run on a new virtual thread, and may block. That thread also completes the result.
+     *
+     * @param acquire such as {@code () -> store.lock("invoices")}; a cancellation interrupts it
+     * @param work starts the work, and returns a stage that completes only when all of it has ended
+     * @return completes after the {@linkplain #close release}, with the outcome of the stage or with what a function
+     *     has thrown. If the hold was lost, it fails with {@link HoldLostException}, which is a suppressed exception if
+     *     the work has failed too
+     */
+    static <T extends @Nullable Object> CompletableFuture<T> whileHeld(
+            Callable<Hold> acquire, Function<Hold, ? extends CompletionStage<T>> work) {
+        return new HeldWork<T>(acquire, work).start();
+    }
+
     /**
      * Returns the fencing token, which is the create revision of the key. Each later holder of a lock, a leadership or
      * a claimed key has a greater one, so a resource can refuse a token below the highest that it has seen. After a

@@ -79,6 +79,13 @@ abstract class QuorateContract {
     }
 
     @Nested
+    class WhileHeld extends WhileHeldCases {
+        WhileHeld() {
+            super(QuorateContract.this);
+        }
+    }
+
+    @Nested
     class OwnKeys extends OwnKeyCases {
         OwnKeys() {
             super(QuorateContract.this);
