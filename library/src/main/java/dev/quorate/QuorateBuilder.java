@@ -175,9 +175,13 @@ public final class QuorateBuilder {
     }
 
     /**
-     * Limits how long {@link #open} waits for an embedded member; by default there is no limit. When it has passed,
-     * {@code open} closes the member and throws an unchecked exception whose cause is a
-     * {@link java.util.concurrent.TimeoutException}. With the autopilot, its message names the missing instances.
+     * Sets how long {@link #open} waits for the store. By default, it waits for an embedded member without a limit, and
+     * not at all for a remote cluster. When the limit has passed, {@code open} closes the store and throws an unchecked
+     * exception whose cause is a {@link java.util.concurrent.TimeoutException}. With the autopilot, its message names
+     * the missing instances.
+     *
+     * <p>A remote cluster is ready when it answers a linearizable read, which needs no permission. A rejected login
+     * ends the wait at once, with a {@link QuorateException}.
      */
     public QuorateBuilder startLimit(Duration limit) {
         startLimit = Arguments.positive(limit, "start limit");
@@ -195,8 +199,8 @@ public final class QuorateBuilder {
      * Opens the store. An embedded member is ready on return; in a cluster, this waits for a majority of the members. A
      * new cluster waits for all listed members. With the autopilot, a seed also waits until it votes.
      *
-     * <p>If the JVM shuts down during the wait, this throws a {@code BootException} within about 3 s. So a shutdown
-     * hook can wait for the calling thread.
+     * <p>If the JVM shuts down during the wait for an embedded member, this throws a {@code BootException} within about
+     * 3 s. So a shutdown hook can wait for the calling thread.
      *
      * @return the store; the caller closes it
      * @throws IllegalArgumentException if the URL is malformed, or an option does not suit it
@@ -214,6 +218,10 @@ public final class QuorateBuilder {
                 metrics,
                 startLimit,
                 currentUrl));
-        return new DefaultQuorate(new Context(new Client(store, executor, scheduler, limitNanos, ttl)));
+        Context context = new Context(new Client(store, executor, scheduler, limitNanos, ttl));
+        if (startLimit != null && store.remote()) {
+            RemoteStartup.await(context, startLimit);
+        }
+        return new DefaultQuorate(context);
     }
 }

@@ -6,12 +6,14 @@ import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.error.StatusCode;
 import dev.quorate.recipe.Transients;
 import java.util.Objects;
+import java.util.concurrent.TimeoutException;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A call has failed. Unless this is an {@link UnknownOutcomeException}, the call has changed nothing. The stack trace
- * is that of the caller; the cause is the store's {@link EtcdException}, or an {@link InterruptedException}.
+ * is that of the caller; the cause is the store's {@link EtcdException}, an {@link InterruptedException}, or the
+ * {@link TimeoutException} of a {@linkplain QuorateBuilder#startLimit start limit}.
  */
 @API(status = API.Status.STABLE)
 public class QuorateException extends RuntimeException {
@@ -49,7 +51,7 @@ public class QuorateException extends RuntimeException {
      */
     public boolean mayPass() {
         Throwable cause = getCause();
-        return cause != null && Transients.mayPass(cause, remote);
+        return cause instanceof TimeoutException || (cause != null && Transients.mayPass(cause, remote));
     }
 
     /** Returns the status code of the store; {@code CANCELED} after an interrupt, and otherwise {@code UNKNOWN}. */

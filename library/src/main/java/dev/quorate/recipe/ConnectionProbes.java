@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -69,6 +70,27 @@ public final class ConnectionProbes {
         scheduler.afterFullHeap(this::probeNow, ended);
     }
 
+    /** Repeats a probe until a remote store answers or rejects the client, or until the result is canceled. */
+    public static CompletableFuture<Boolean> firstAnswer(Services services, Scheduler scheduler, WorkLog log) {
+        Attempts attempts = new Attempts(scheduler, false, log);
+        CompletableFuture<Boolean> answered = attempts.repeat(
+                        () -> services.kv().range(PROBE))
+                .handle((_, failure) -> {
+                    if (!isAnswer(failure)) {
+                        throw new CompletionException(failure);
+                    }
+                    return true;
+                });
+        var _ = answered.whenComplete((_, _) -> attempts.cancel());
+        return answered;
+    }
+
+    private static boolean isAnswer(@Nullable Throwable failure) {
+        return failure == null
+                || (EtcdException.causeOf(failure) instanceof EtcdException known
+                        && known.is(EtcdError.PERMISSION_DENIED));
+    }
+
     /** Sends a probe now, and counts the interval from it. */
     public void probeNow() {
         steps.execute(this::probe);
@@ -87,7 +109,7 @@ public final class ConnectionProbes {
         timer = scheduler.schedule(this::probeNow, leftNanos > 0 ? Math.min(leftNanos, intervalNanos) : intervalNanos);
         steps.when(reads.once(() -> services.kv().range(PROBE), READ_NANOS), (_, failure) -> {
             Throwable cause = failure == null ? null : EtcdException.causeOf(failure);
-            if (cause == null || (cause instanceof EtcdException known && known.is(EtcdError.PERMISSION_DENIED))) {
+            if (isAnswer(cause)) {
                 onAnswer(sentNanos + validNanos);
             } else if (!(cause instanceof CancellationException)) {
                 lastFailure = cause;

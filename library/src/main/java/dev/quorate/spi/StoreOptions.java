@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeLimit limit of a call
  * @param scheduler clock and timer of the client
  * @param metrics a further receiver of the measurements of the member that the URL starts
- * @param startLimit limit of the wait for that member; null for none
+ * @param startLimit limit of the wait for the store; null for none
  * @param currentUrl gives the URL for each connection to a database; null if it never changes
  */
 @API(status = API.Status.INTERNAL)
@@ -62,9 +62,6 @@ public record StoreOptions(
         if (metrics != null) {
             throw new IllegalArgumentException(
                     "metrics have an effect only on mem: and file: and on a database URL, which start a member");
-        } else if (startLimit != null) {
-            throw new IllegalArgumentException(
-                    "a start limit has an effect only on mem: and file: and on a database URL, which start a member");
         }
     }
 

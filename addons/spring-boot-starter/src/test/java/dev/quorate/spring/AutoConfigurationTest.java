@@ -70,7 +70,7 @@ class AutoConfigurationTest {
             quorate.url=mem: quorate.ssl.bundle=a quorate.ssl.certificate=a | excludes
             quorate.url=mem: quorate.ttl=1500ms                       | whole seconds
             quorate.url=mem: quorate.time-limit=0                     | time limit
-            quorate.url=http://127.0.0.1:1 quorate.start-limit=60     | start limit has an effect only
+            quorate.url=http://127.0.0.1:1 quorate.start-limit=0      | start limit is not positive
             """)
     void explainsWrongProperties(String properties, String explanation) {
         runner.withPropertyValues(properties.split(" ")).run(context -> {
