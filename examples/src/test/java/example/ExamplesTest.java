@@ -54,17 +54,10 @@ class ExamplesTest {
     }
 
     @Test
-    void shardedWorkMovesOnlyTheShardsOfTheStoppedInstance() throws Exception {
+    void shardedStream() throws Exception {
         assertEquals(
-                List.of("a [3, 7], b [5], c [0, 1, 2, 4, 6]", "a [0, 2, 3, 4, 7], b [1, 5, 6], c []"),
-                run(ShardedWork.class));
-    }
-
-    @Test
-    void partitionedWorker() throws Exception {
-        assertEquals(
-                List.of("the owners of the partitions: abcabc", "the owners of the partitions: ababab"),
-                run(PartitionedWorker.class));
+                List.of("shards of each instance: {a=2, b=2, c=2}", "shards of each instance: {a=3, b=3}"),
+                run(ShardedStream.class));
     }
 
     @Test

@@ -4,7 +4,7 @@ package dev.quorate;
 import dev.quorate.api.bytes.Bytes;
 import dev.quorate.api.model.Compare;
 import dev.quorate.api.model.PutRequest;
-import dev.quorate.recipe.Claim;
+import dev.quorate.recipe.HeldKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** An acquired claim, as the user sees it. */
 final class ClaimHold implements Hold, OwnKeys.Owner {
-    private final Claim claim;
+    private final HeldKey claim;
     private final Context context;
     private final Client client;
     private final CompletionStage<Void> lost;
@@ -23,12 +23,12 @@ final class ClaimHold implements Hold, OwnKeys.Owner {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Creates the hold of a key in a queue, which the client owns no longer than its lease. */
-    ClaimHold(Claim claim, ClaimScope scope) {
+    ClaimHold(HeldKey claim, ClaimScope scope) {
         this(claim, scope, claim.revoked());
     }
 
     /** Creates a hold whose key the client owns until the hold is closed, or until a stage completes. */
-    ClaimHold(Claim claim, ClaimScope scope, CompletionStage<Void> ownedUntil) {
+    ClaimHold(HeldKey claim, ClaimScope scope, CompletionStage<Void> ownedUntil) {
         this.claim = claim;
         context = scope.context;
         client = context.client();

@@ -26,7 +26,7 @@ final class Locking {
     /** Shortest time between two looks at a call that waits for its turn. */
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private static final Bytes PROCESS_NAME = Bytes.utf8(ProcessHandle.current().pid() + "@" + HostName.find());
+    static final Bytes PROCESS_NAME = Bytes.utf8(ProcessHandle.current().pid() + "@" + HostName.find());
 
     private final Context context;
     private final Role role;

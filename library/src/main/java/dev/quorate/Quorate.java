@@ -6,6 +6,7 @@ import dev.quorate.api.inbound.Services;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -611,6 +612,34 @@ public interface Quorate extends AutoCloseable {
 
     /** Like {@link #followLeader(String, Consumer)}, for bytes. */
     Subscription followLeader(Bytes name, Consumer<Optional<Entry>> listener);
+
+    /**
+     * Divides the shards 0 to {@code count - 1} among the live instances that call this, and runs a task on a new
+     * daemon thread for each shard of this instance, until the result is closed. Returns at once. {@link ShardTask}
+     * describes how a task starts and stops. The keys start with {@code NAME.shards/}, and one with the count stays for
+     * good.
+     *
+     * <p>Once the instances stay the same, each shard has an owner, and their numbers of shards differ by at most one.
+     * A join or a departure moves only as many shards as that needs. After a crash, they move when the
+     * {@linkplain QuorateBuilder#ttl TTL} has passed.
+     *
+     * <p>Two counts never work at once. An instance with another count logs that it waits, for as long as a live
+     * instance has the former count or one of its shards is held. Then the oldest waiting instance's count applies.
+     *
+     * <p>Closing stops all tasks at once, hands over each shard when its task has returned, and waits for that for the
+     * time limit at most. {@link Subscription#ended} fails if the store refuses the instance's first key, or if an
+     * embedded member stops.
+     *
+     * @throws IllegalArgumentException if the count is not between 1 and 1,024
+     */
+    Subscription shard(String name, int count, ShardTask task);
+
+    /**
+     * Returns each {@linkplain #shard shard} that has an owner, with that owner's key. Until it is
+     * {@linkplain Hold#publish(String) changed}, the value names the process as {@code PID@HOST}. An owner that has
+     * died is named until its key expires.
+     */
+    SortedMap<Integer, Entry> shardOwners(String name);
 
     /**
      * Stores a key that exists while this client lives, and returns when it is written. Closing the result deletes the

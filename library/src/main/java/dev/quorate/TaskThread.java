@@ -10,6 +10,7 @@ import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,13 @@ final class TaskThread {
         if (waits) {
             ClaimScope.await(all, waitNanos - (clock.nanos() - startNanos));
         }
+    }
+
+    /** Like {@link #stop}, but does not wait. */
+    void stopSoon(Scheduler scheduler, long graceNanos) {
+        beginStop();
+        Future<?> grace = scheduler.schedule(this::endGrace, graceNanos);
+        var _ = returned.thenRun(() -> grace.cancel(false));
     }
 
     private synchronized void beginStop() {

@@ -99,6 +99,11 @@ public final class Claims {
         return start(new StandingClaim(scheduler, embedded, log, first -> enqueue(services, name, value), task));
     }
 
+    /** Like {@link #lead}, but all callers hold together. */
+    StandingClaim join(Services services, Bytes name, Bytes value, Function<Claim, CompletionStage<?>> task) {
+        return start(new StandingClaim(scheduler, embedded, log, _ -> enqueue(services, name, Role.READ, value), task));
+    }
+
     /**
      * Keeps a key in the store. Only the first write replaces a key that exists. If another client overwrites the key,
      * its value stays until the key is deleted, so two registrations of one key do not fight.

@@ -133,7 +133,7 @@ public final class StandingClaim {
         }
     }
 
-    private void end(Throwable cause) {
+    void end(Throwable cause) {
         pauses.cancel();
         entered.completeExceptionally(cause);
         if (cause instanceof CancellationException) {

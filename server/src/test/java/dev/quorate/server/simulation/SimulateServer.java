@@ -30,6 +30,9 @@ public final class SimulateServer {
             CrowdSimulation.Kind[] kinds = CrowdSimulation.Kind.values();
             return CrowdSimulation.run(seed, kinds[Math.floorMod(seed, kinds.length)]);
         }
+        if (profile.equals("shards")) {
+            return ShardSimulation.run(seed).toString();
+        }
         if (profile.equals("overlap")) {
             try (OverlappingChanges changes = new OverlappingChanges(seed)) {
                 return changes.run(events);

@@ -107,6 +107,13 @@ abstract class QuorateContract {
     }
 
     @Nested
+    class Shards extends ShardCases {
+        Shards() {
+            super(QuorateContract.this);
+        }
+    }
+
+    @Nested
     class Exclusion extends ExclusionCases {
         Exclusion() {
             super(QuorateContract.this);

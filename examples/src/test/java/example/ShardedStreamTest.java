@@ -9,6 +9,7 @@ import dev.quorate.api.error.EtcdError;
 import dev.quorate.api.inbound.Kv;
 import dev.quorate.api.inbound.Services;
 import dev.quorate.api.model.PutRequest;
+import dev.quorate.api.model.RequestOp;
 import dev.quorate.api.model.TxnRequest;
 import dev.quorate.server.embed.EmbeddedMember;
 import java.lang.reflect.InvocationHandler;
@@ -18,9 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-class PartitionedWorkerTest {
+class ShardedStreamTest {
     private final AtomicInteger saves = new AtomicInteger();
-    private final AtomicInteger applied = new AtomicInteger();
 
     @Test
     @Timeout(120)
@@ -32,29 +32,34 @@ class PartitionedWorkerTest {
                     : method.invoke(real.kv(), arguments));
             Services services = proxy(Services.class, (self, method, arguments) ->
                     method.getName().equals("kv") ? lossy : method.invoke(real, arguments));
-            PartitionedWorker.run(() -> Quorate.builder(services).open());
+            ShardedStream.run(() -> Quorate.builder(services).open());
 
-            long items = 0;
-            for (var each : member.client().list("progress/").map(PartitionedWorker.Progress::decode).toList()) {
+            for (var entry : member.client().list("progress/").toList()) {
+                var each = ShardedStream.Progress.decode(entry);
                 assertEquals(each.items() * (each.items() + 1) / 2, each.sum());
-                items += each.items();
+                assertEquals(each.items(), entry.version(), "each item is written once");
             }
-            assertEquals(items, applied.get(), "each item is written once");
-            assertTrue(saves.get() > items, "some writes were retried");
+            assertTrue(saves.get() > 1, "some responses were lost");
         }
     }
 
     private CompletableFuture<?> loseSomeResponses(Kv kv, TxnRequest txn) {
-        if (txn.success().isEmpty()
-                || !(txn.success().get(0) instanceof PutRequest put && put.key().toUtf8().startsWith("progress/"))) {
+        if (!savesProgress(txn)) {
             return kv.txn(txn);
         }
         boolean lost = saves.getAndIncrement() % 2 == 0;
         var response = kv.txn(txn).join();
-        applied.addAndGet(response.succeeded() ? 1 : 0);
         return lost
                 ? CompletableFuture.failedFuture(EtcdError.TIMEOUT.exception())
                 : CompletableFuture.completedFuture(response);
+    }
+
+    private static boolean savesProgress(RequestOp operation) {
+        return switch (operation) {
+            case PutRequest put -> put.key().toUtf8().startsWith("progress/");
+            case TxnRequest txn -> txn.success().stream().anyMatch(ShardedStreamTest::savesProgress);
+            default -> false;
+        };
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler calls) {
