@@ -267,6 +267,7 @@ public final class Shards {
         CompletableFuture<?> returned = CompletableFuture.completedFuture(null);
         private @Nullable KeyValue key; // while this instance owns the shard
         private @Nullable ShardRun run; // the latest with that key
+        private long token; // of the latest key, also when that is gone
         private boolean outgoing; // final for a key, because its deletion may be in flight
         private boolean restarting; // the latest run has not been stopped, so a pause precedes the next one
         private @Nullable Long dueNanos; // the end of that pause, once it has begun
@@ -283,7 +284,11 @@ public final class Shards {
                     run.end(ended || (outgoing && returned.isDone()) ? null : ShardRun.DELETED);
                 }
                 run = null;
-                outgoing = false;
+                key = null;
+            }
+            if (key == null && now != null) {
+                outgoing = now.createRevision() <= token; // a restore has brought back a key, with its outdated token
+                token = now.createRevision();
             }
             key = now;
         }

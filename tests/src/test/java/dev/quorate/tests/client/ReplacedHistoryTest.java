@@ -198,6 +198,26 @@ class ReplacedHistoryTest {
     }
 
     @Test
+    void aShardWhoseFormerKeyIsRestoredGetsAHigherToken() throws Exception {
+        BlockingQueue<Hold> holds = new LinkedBlockingQueue<>();
+        store.shard("c/jobs", 1, (_, hold) -> {
+            holds.add(hold);
+            new CountDownLatch(1).await();
+        });
+        Hold former = holds.take();
+        keep(keepLease("c/jobs.shards/instances/"));
+        restored.put("c/jobs.shards/count", "1");
+        Entry owner = store.shardOwners("c/jobs").firstEntry().getValue();
+        soon(second.kv().put(PutRequest.of(owner.keyBytes(), owner.bytes()).withLease(owner.lease())));
+        assertThat(restored.get(owner.key()).orElseThrow().createRevision()).isEqualTo(former.token());
+        former.close();
+        Hold later = holds.take();
+
+        restore(20);
+        assertThat(holds.take().token()).isGreaterThan(later.token());
+    }
+
+    @Test
     void aFollowerNamesTheLeaderOfTheNewHistory() throws Exception {
         BlockingQueue<String> leaders = new LinkedBlockingQueue<>();
         BlockingQueue<Hold> terms = new LinkedBlockingQueue<>();
