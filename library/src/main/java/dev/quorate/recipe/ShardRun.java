@@ -39,7 +39,7 @@ public final class ShardRun implements HeldKey {
     }
 
     public boolean isStopping() {
-        return stopping.isDone();
+        return stopping.isDone() || lost.isDone(); // a loss interrupts the task before the stop is announced
     }
 
     void stop() {

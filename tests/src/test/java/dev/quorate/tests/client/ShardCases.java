@@ -146,6 +146,25 @@ abstract class ShardCases extends QuorateCases {
     }
 
     @Test
+    void theInterruptOfALostTaskIsNotLoggedAsItsFailure() {
+        try (LibraryLog log = log()) {
+            first.shard("jobs", 32, idle(ofFirst));
+            await("all tasks", () -> ofFirst.size() == 32);
+            Map<Integer, Hold> lost = Map.copyOf(ofFirst);
+            second.deletePrefix("jobs.shards/owners/");
+            await(
+                    "new tasks",
+                    () -> ofFirst.values().stream()
+                                    .filter(hold -> !lost.containsValue(hold))
+                                    .count()
+                            == 32);
+            assertThat(log.records)
+                    .isNotEmpty()
+                    .allMatch(each -> each.getMessage().contains("has lost shard"));
+        }
+    }
+
+    @Test
     @Tag("slow")
     void aHungTaskKeepsOnlyItsOwnShard() throws InterruptedException {
         Quorate impatient = another(builder -> builder.ttl(HOUR).timeLimit(Duration.ofSeconds(2)));
