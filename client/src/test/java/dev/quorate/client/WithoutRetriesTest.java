@@ -27,7 +27,9 @@ class WithoutRetriesTest {
                 getClass().getClassLoader(),
                 new Class<?>[] {Channel.class, Channel.Call.class},
                 (self, method, arguments) -> {
-                    if (!method.getName().equals("start")) {
+                    if (method.getName().equals("renewals")) {
+                        return self;
+                    } else if (!method.getName().equals("start")) {
                         return true; // it is connected
                     }
                     started.incrementAndGet();
