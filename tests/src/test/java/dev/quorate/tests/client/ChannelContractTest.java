@@ -277,6 +277,7 @@ class ChannelContractTest {
 
     @Test
     void closesAllConnectionsAndStaysClosed() {
+        get(channel.connect()); // or the second call may still take the first connection for one that is opening
         RecordedCall draining = watch();
         ScriptedServer.Stream old = received();
         old.connection.goAway(old.id);
