@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package dev.quorate.server.simulation;
 
+import dev.quorate.api.error.EtcdException;
 import dev.quorate.api.inbound.WatchStream;
 import dev.quorate.api.model.Event;
 import dev.quorate.api.model.EventType;
@@ -61,6 +62,15 @@ final class WatchClients {
         }
 
         private void take(ServerProcess on, WatchResponse answer) {
+            if (answer.cancelReason().equals(EtcdException.OUTVOTED)) {
+                world.rules()
+                        .require(
+                                on.member().quarantine().isOutvoted(on.memberId()),
+                                "only an outvoted member cancels a watch as such",
+                                on,
+                                answer);
+                return;
+            }
             world.rules()
                     .require(
                             !answer.canceled() || answer.compactRevision() > 0,
