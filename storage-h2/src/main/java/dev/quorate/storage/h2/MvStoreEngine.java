@@ -54,7 +54,7 @@ final class MvStoreEngine implements StorageEngine {
     /** Heap that a row takes beside its key and value: two array headers, and its place in a page. */
     private static final int ROW_BYTES = 56;
 
-    private final MVStore store;
+    final MVStore store;
     private final long unsavedBytesMax;
     private final @Nullable Path file;
     private final MVMap<byte[], byte[]>[] maps;
@@ -236,7 +236,14 @@ final class MvStoreEngine implements StorageEngine {
         }
     }
 
-    private StorageException failed(String what, RuntimeException cause) {
+    /** MVStore closes itself after a failed write. Other threads then get an error without that cause. */
+    private MVStoreException causeOf(MVStoreException thrown) {
+        MVStoreException panic = store.getPanicException();
+        return thrown.getErrorCode() == DataUtils.ERROR_CLOSED && panic != null ? panic : thrown;
+    }
+
+    private StorageException failed(String what, MVStoreException thrown) {
+        MVStoreException cause = causeOf(thrown);
         failure = cause;
         return new StorageException(what + " the store " + file + ": " + FailureText.of(cause), cause);
     }
@@ -308,7 +315,8 @@ final class MvStoreEngine implements StorageEngine {
         }
     }
 
-    RuntimeException unreadable(MVStoreException e) {
+    RuntimeException unreadable(MVStoreException thrown) {
+        MVStoreException e = causeOf(thrown);
         return closed || e.getErrorCode() == DataUtils.ERROR_CLOSED
                 ? new IllegalStateException("the store is closed", e)
                 : new StorageException("cannot read the store " + file + ": " + FailureText.of(e), e);

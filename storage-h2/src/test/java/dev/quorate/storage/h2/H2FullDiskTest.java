@@ -10,6 +10,7 @@ import dev.quorate.api.storage.StorageEngine;
 import dev.quorate.api.storage.StorageException;
 import dev.quorate.api.storage.WriteBatch;
 import dev.quorate.api.storage.contract.NumberedBatches;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
 import org.h2.store.fs.FilePath;
@@ -112,6 +113,22 @@ final class H2FullDiskTest {
                 assertThat(engine.diskBytesNeeded()).isLessThan(MIB / 32);
             }
         }
+    }
+
+    /** MVStore closes itself after a failed write, and a reader may notice that before the writer reports it. */
+    @Test
+    void aReadAfterAFailedWriteNamesItsCause() {
+        try (StorageEngine engine = open()) {
+            write(engine, 4);
+            engine.flush();
+        }
+        MvStoreEngine engine = (MvStoreEngine) open();
+        IOException full = new IOException("No space left on device");
+        assertThatThrownBy(() -> engine.store.panic(full)).hasCause(full);
+        assertThatThrownBy(() -> engine.get(NumberedBatches.ROWS, key(ROWS_PER_MIB)))
+                .isInstanceOf(StorageException.class)
+                .hasRootCause(full);
+        assertThatThrownBy(engine::close).hasRootCause(full);
     }
 
     @Test
